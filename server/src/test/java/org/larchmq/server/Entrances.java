@@ -108,7 +108,8 @@ final class Entrances implements AutoCloseable {
                 }
             }
             case IMPORT ->
-                importLine(Map.of("destination", queue, "body", body, "properties", properties, "persistent", persistent));
+                importLine(
+                        Map.of("destination", queue, "body", body, "properties", properties, "persistent", persistent));
             case MESSAGE_SEND ->
                 broker.call("message send", "destination", queue, "text", body, "properties", properties);
         }

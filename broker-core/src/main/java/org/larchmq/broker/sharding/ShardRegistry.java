@@ -243,7 +243,8 @@ public final class ShardRegistry {
         if (isNew) checkAdmission(name, poll.settings());
         if (isNew && core.journal().supports(FeatureLevel.V3) && poll.featureLevel() < FeatureLevel.V3) {
             throw refusal("the cluster has feature level " + FeatureLevel.V3 + ", and shard '" + name + "' has "
-                    + poll.featureLevel() + ". Remedy: start it with the release of 'main' and an empty data directory");
+                    + poll.featureLevel()
+                    + ". Remedy: start it with the release of 'main' and an empty data directory");
         }
         featureLevels.put(name, poll.featureLevel());
         if (!directory.shards().containsAll(List.of(shard, directory.current())))

@@ -57,17 +57,19 @@ public final class DestinationLookup {
     /** Answers a {@link Presence}, or SHARD_UNAVAILABLE if that depends on a shard that does not reply; now or later. */
     void find(DestinationKind kind, String name, Consumer<Answer> done) {
         boolean isTopic = kind.isTopic();
-        List<String> shards = ownership.isSharded() ? ownership.routes().readers(kind, name) : List.of(ownership.self());
+        List<String> shards =
+                ownership.isSharded() ? ownership.routes().readers(kind, name) : List.of(ownership.self());
         if (shards.contains(ownership.self()) && exists(isTopic, name)) {
             done.accept(Presence.EXISTS);
         } else if (shards.equals(List.of(ownership.self()))) {
             done.accept(isTopic ? ofPatterns(name) : Presence.ABSENT);
         } else {
-            queries.ask(shards, new ShardQuery(isTopic ? ShardQuery.Kind.TOPIC : ShardQuery.Kind.QUEUE, name), report -> {
-                if (!report.items().isEmpty()) done.accept(Presence.EXISTS);
-                else if (isTopic && report.isComplete()) askForPatterns(shards, name, done);
-                else done.accept(absence(name, report));
-            });
+            queries.ask(
+                    shards, new ShardQuery(isTopic ? ShardQuery.Kind.TOPIC : ShardQuery.Kind.QUEUE, name), report -> {
+                        if (!report.items().isEmpty()) done.accept(Presence.EXISTS);
+                        else if (isTopic && report.isComplete()) askForPatterns(shards, name, done);
+                        else done.accept(absence(name, report));
+                    });
         }
     }
 

@@ -175,7 +175,8 @@ public final class SessionDestinations {
     /** See {@link BrokerSession#requestCredit}. */
     public void requestCredit(int requestId, int number, CreditRequest request) {
         int id = routes.destinationId(number);
-        if (number == BrokerSession.ANY_DESTINATION) client.output().answered(requestId, guard.grantForAnyDestination());
+        if (number == BrokerSession.ANY_DESTINATION)
+            client.output().answered(requestId, guard.grantForAnyDestination());
         else if (find(id) != null) client.output().answered(requestId, lastPermit.grant(request));
         else if (routes.hasMoved(number))
             refuse(requestId, ErrorCode.STALE_ROUTE, "the destination is not on this shard");

@@ -40,7 +40,8 @@ class ReleasePacingTest {
 
     private SimulatedClient consumer(String selector, int credit) {
         SimulatedClient client = broker.connect();
-        broker.answer(then -> client.consume(1, DestinationKind.QUEUE, "work", selector, credit, SimulatedClient.LENT, then));
+        broker.answer(
+                then -> client.consume(1, DestinationKind.QUEUE, "work", selector, credit, SimulatedClient.LENT, then));
         return client;
     }
 
@@ -79,7 +80,9 @@ class ReleasePacingTest {
 
         for (long delay : new long[] {100, 200, 400, 800, 1600, 3200, 6400, 10_000, 10_000}) {
             broker.advance(delay - 10);
-            assertThat(takeOne(client, number -> true)).as("before %d ms", delay).isFalse();
+            assertThat(takeOne(client, number -> true))
+                    .as("before %d ms", delay)
+                    .isFalse();
             broker.advance(20);
             assertThat(takeOne(client, number -> true)).as("after %d ms", delay).isTrue();
         }
@@ -129,7 +132,8 @@ class ReleasePacingTest {
             broker.run();
             long first = takesOne ? round + 1 : 1;
             assertThat(client.deliveries).hasSize((int) (13 - first));
-            assertThat(client.deliveries.stream().map(Delivery::messageSequence)).isSorted();
+            assertThat(client.deliveries.stream().map(Delivery::messageSequence))
+                    .isSorted();
             for (Delivery delivery : client.deliveries) settle(client, delivery, !takesOne || delivery.sequence() > 1);
             client.disconnect();
         }

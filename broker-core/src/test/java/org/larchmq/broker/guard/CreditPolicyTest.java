@@ -209,7 +209,8 @@ class CreditPolicyTest extends GuardFixture {
 
     @Test
     void creditShrinksWhileTheDiskFillsAndEndsAtItsMark() {
-        var store = new BrokerSettings.Store(BrokerSettings.Flush.SYNC, 100, 1 << 20, 1 << 20, 4 << 20, 300, 1 << 20, 0);
+        var store =
+                new BrokerSettings.Store(BrokerSettings.Flush.SYNC, 100, 1 << 20, 1 << 20, 4 << 20, 300, 1 << 20, 0);
         SimulatedDisk small = new SimulatedDisk(1).capacity(16 << 20);
         broker = new SimulatedBroker(small, clock, false, SimulatedBroker.SETTINGS.with(store));
         Producer producer = new Producer();

@@ -92,7 +92,8 @@ class PersistenceRuleTest {
                 then -> client.send(client.queue("orders"), messages.get(0).clone(), then));
 
         losePower();
-        for (byte[] message : messages) broker.receipt(then -> client.resend(since, client.queue("orders"), message, then));
+        for (byte[] message : messages)
+            broker.receipt(then -> client.resend(since, client.queue("orders"), message, then));
         assertThat(receiveAll("orders")).containsExactly(1L, 2L);
     }
 

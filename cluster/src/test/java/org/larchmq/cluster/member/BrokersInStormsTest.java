@@ -36,7 +36,8 @@ class BrokersInStormsTest {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {438, 462, 915, 1451, 1486, 1627, 1970, 5444, 6607, 7807, 8706, 11279, 11709, 16963, 19858, 23690, 42954
+            longs = {
+                438, 462, 915, 1451, 1486, 1627, 1970, 5444, 6607, 7807, 8706, 11279, 11709, 16963, 19858, 23690, 42954
             })
     @Tag("slow")
     void regressionSeedsPass(long seed) {

@@ -138,7 +138,8 @@ final class AmqpHandler implements ProtocolHandler {
         var refusal = new Answer.Refused(code, why);
         out.frame(
                 0,
-                new Close().setError(violated == null ? Errors.condition(refusal) : Errors.condition(violated, refusal)));
+                new Close()
+                        .setError(violated == null ? Errors.condition(refusal) : Errors.condition(violated, refusal)));
     }
 
     @Override

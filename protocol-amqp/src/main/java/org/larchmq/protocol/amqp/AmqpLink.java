@@ -44,9 +44,7 @@ abstract class AmqpLink {
         this.context = parent.context();
         this.session = context.session();
         this.remote = remote;
-        local.setName(remote.getName())
-                .setHandle(remote.getHandle())
-                .setSenderSettleMode(remote.getSenderSettleMode());
+        local.setName(remote.getName()).setHandle(remote.getHandle()).setSenderSettleMode(remote.getSenderSettleMode());
     }
 
     /** Sets up the link and calls {@link #attached}, now or later. A {@link ProtocolException} or {@link Violation} refuses it. */

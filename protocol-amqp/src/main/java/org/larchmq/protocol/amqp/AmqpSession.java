@@ -96,7 +96,8 @@ final class AmqpSession {
 
     private AmqpLink link(long handle) {
         AmqpLink link = links.get(handle);
-        if (link == null) throw Violation.ofSession(SessionError.UNATTACHED_HANDLE, "handle " + handle + " has no link");
+        if (link == null)
+            throw Violation.ofSession(SessionError.UNATTACHED_HANDLE, "handle " + handle + " has no link");
         return link;
     }
 

@@ -70,7 +70,10 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     private long lastPrefetchedId;
 
     /** @param settlement null if the delivery is sent settled */
-    private record Delivery(OutgoingTransfer transfer, EdgeDelivery held, @Nullable Settlement settlement) {}
+    private record Delivery(
+            OutgoingTransfer transfer,
+            EdgeDelivery held,
+            @Nullable Settlement settlement) {}
 
     ConsumerLink(AmqpSession parent, Attach remote) {
         super(parent, remote);
@@ -193,8 +196,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
 
     private boolean isPresettled() {
         SenderSettleMode mode = local.getSenderSettleMode();
-        return mode == SenderSettleMode.SETTLED
-                || (mode != SenderSettleMode.UNSETTLED && isBrowser());
+        return mode == SenderSettleMode.SETTLED || (mode != SenderSettleMode.UNSETTLED && isBrowser());
     }
 
     boolean isBrowser() {
@@ -334,7 +336,8 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                 .setMessageFormat(0)
                 .setSettled(isPresettled());
         boolean blocksGroup = !context.isQpidJms()
-                && MessageLayout.isKeyed(stored.stored().buffer(), stored.stored().at());
+                && MessageLayout.isKeyed(
+                        stored.stored().buffer(), stored.stored().at());
         Settlement settlement =
                 isPresettled() ? null : track(new Settlement(this, id, held, idOf(stored), blocksGroup), id);
         if (acquirer != null && acquirer.isOpen() && !isBrowser()) {

@@ -25,12 +25,18 @@ final class ForeignAddresses {
             new Syntax(",", "is a composite destination", "use a link for each destination"),
             new Syntax("^Consumer\\..+\\.VirtualTopic\\.", "is the queue of a virtual topic", SUBSCRIBE),
             new Syntax("(?i)./(subscriptions|consumergroups)/.", "is the path of a subscription", SUBSCRIBE),
-            new Syntax("(?i)/\\$deadletterqueue$|^ActiveMQ\\.DLQ$", "is another broker's dead-letter queue", "receive from DLQ"),
+            new Syntax(
+                    "(?i)/\\$deadletterqueue$|^ActiveMQ\\.DLQ$",
+                    "is another broker's dead-letter queue",
+                    "receive from DLQ"),
             new Syntax("^/(queues?|topic|exchanges?|amq/queue)/", "is another broker's path", PREFIXES),
             new Syntax("(?i)^(anycast|multicast|queue|topic|dsub)://", "has an unknown or second prefix", PREFIXES),
             new Syntax("^amq\\.(topic|direct|fanout|match|headers)(/|$)", "is an exchange", PREFIXES),
             new Syntax("/[#+*>](/|$)", "has a wildcard between slashes", "separate words with dots, as in prices.*"),
-            new Syntax("^(temp-(queue|topic)://|/temp-queue/)", "is another broker's temporary name", "use a dynamic terminus"),
+            new Syntax(
+                    "^(temp-(queue|topic)://|/temp-queue/)",
+                    "is another broker's temporary name",
+                    "use a dynamic terminus"),
             new Syntax(
                     "(^|/)\\$management$|^(\\$cbs|/management|activemq\\.(management|notifications))$"
                             + "|^ActiveMQ\\.(Advisory|Statistics|Scheduler)\\.",

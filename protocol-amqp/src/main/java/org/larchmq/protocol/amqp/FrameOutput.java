@@ -30,7 +30,8 @@ final class FrameOutput {
     private final Channel channel;
     private final Encoder encoder = CodecFactory.getEncoder();
     private final EncoderState encoderState = encoder.newEncoderState();
-    private final ProtonBuffer scratch = ProtonBufferAllocator.defaultAllocator().allocate(TRANSFER_BYTES);
+    private final ProtonBuffer scratch =
+            ProtonBufferAllocator.defaultAllocator().allocate(TRANSFER_BYTES);
     private int maxFrameBytes = Integer.MAX_VALUE;
     private @Nullable ByteBuf gathered;
     /** A range of accepted deliveries that the next one may extend. */

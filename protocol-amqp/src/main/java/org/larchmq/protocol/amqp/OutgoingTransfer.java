@@ -23,7 +23,8 @@ final class OutgoingTransfer {
      *
      * @param chunk the message's first one
      */
-    OutgoingTransfer(AmqpSession session, Transfer first, OutboundMessage message, ByteBuffer chunk, DeliveryBody body) {
+    OutgoingTransfer(
+            AmqpSession session, Transfer first, OutboundMessage message, ByteBuffer chunk, DeliveryBody body) {
         this.session = session;
         this.first = first;
         this.handle = first.getHandle();

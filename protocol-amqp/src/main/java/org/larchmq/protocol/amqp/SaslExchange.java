@@ -61,8 +61,7 @@ final class SaslExchange {
         if (authenticator.letsAnyoneIn() || offered.isEmpty()) offered.add(ANONYMOUS);
         out.protocolHeader(AmqpProtocol.SASL_HEADER);
         out.sasl(new SaslMechanisms()
-                        .setSaslServerMechanisms(
-                                offered.stream().map(Symbol::valueOf).toArray(Symbol[]::new)));
+                .setSaslServerMechanisms(offered.stream().map(Symbol::valueOf).toArray(Symbol[]::new)));
     }
 
     /** Reading pauses until the frame is answered. */

@@ -97,7 +97,8 @@ class AddressResolutionTest extends FrameClient {
         Destination replies = isTopic ? jms.createTopic(name + ".replies") : jms.createQueue(name + ".replies");
         if (isTopic) jms.createConsumer(replies);
         client.send(sender(0, name));
-        client.send(client.transfer(0), encode(new Properties().setReplyTo(name + ".replies"), new AmqpValue<>("ping")));
+        client.send(
+                client.transfer(0), encode(new Properties().setReplyTo(name + ".replies"), new AmqpValue<>("ping")));
 
         assertThat(consumer().receive(SOON).getJMSReplyTo()).isEqualTo(replies);
     }

@@ -391,7 +391,9 @@ final class ConnectionModel {
     private void drained(Link link, Flow flow) {
         if (!link.receives) return;
         if (flow.getDeliveryCount() == link.deliveryCount) {
-            assertThat(link.drainsWithoutCredit--).as("a flow that was asked for").isPositive();
+            assertThat(link.drainsWithoutCredit--)
+                    .as("a flow that was asked for")
+                    .isPositive();
             return;
         }
         assertThat(flow.getLinkCredit()).isZero();

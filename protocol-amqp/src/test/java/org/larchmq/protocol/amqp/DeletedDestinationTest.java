@@ -23,8 +23,8 @@ class DeletedDestinationTest extends FrameClient {
     }
 
     private void limitTo(int messages) {
-        ShardedCluster.get(
-                administrator().submit(admin -> admin.changes().set("queue://" + name, "limit.messages", "" + messages)));
+        ShardedCluster.get(administrator()
+                .submit(admin -> admin.changes().set("queue://" + name, "limit.messages", "" + messages)));
     }
 
     private void attach(String form) throws IOException {

@@ -111,7 +111,9 @@ final class RawClient implements AutoCloseable {
     void send(Object performative, byte... bytes) throws IOException {
         if (performative instanceof Begin) sessions.remove(channel);
         if (performative instanceof Transfer) counts(channel).transfersSent++;
-        write(ByteBuffer.wrap(frame(performative, bytes)).putShort(6, (short) channel).array());
+        write(ByteBuffer.wrap(frame(performative, bytes))
+                .putShort(6, (short) channel)
+                .array());
     }
 
     /** Cuts a message into transfers. */

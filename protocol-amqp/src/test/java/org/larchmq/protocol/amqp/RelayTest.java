@@ -53,7 +53,8 @@ class RelayTest {
                 .orElseThrow()
                 .submit(admin -> admin.changes().set("queue://full", "limit.messages", "2"))
                 .get();
-        var factory = new JmsConnectionFactory("failover:(amqp://127.0.0.1:" + follower.protocolPort("amqp.port") + ")");
+        var factory =
+                new JmsConnectionFactory("failover:(amqp://127.0.0.1:" + follower.protocolPort("amqp.port") + ")");
         try (JMSContext sender = factory.createContext();
                 JMSContext receiver = sender.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
             JMSConsumer consumer = receiver.createConsumer(receiver.createQueue("full"));

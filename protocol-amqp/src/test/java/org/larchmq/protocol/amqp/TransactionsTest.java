@@ -58,7 +58,9 @@ class TransactionsTest extends FrameClient {
 
     private DeliveryState discharge(boolean commit) throws IOException {
         Transfer request = client.on(0).transfer(COORDINATOR);
-        client.send(request, encode(new AmqpValue<>(new Discharge().setTxnId(transaction).setFail(!commit))));
+        client.send(
+                request,
+                encode(new AmqpValue<>(new Discharge().setTxnId(transaction).setFail(!commit))));
         Disposition reply;
         do {
             reply = client.expect(Disposition.class);
@@ -103,8 +105,17 @@ class TransactionsTest extends FrameClient {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,true,true", "true,false,true", "false,true,true", "false,false,true", "true,false,false", "false,true,false", "false,false,false"})
-    void anOutcomeBeforeTheDetachFollowsItsTransaction(boolean accept, boolean settle, boolean commit) throws Exception {
+    @CsvSource({
+        "true,true,true",
+        "true,false,true",
+        "false,true,true",
+        "false,false,true",
+        "true,false,false",
+        "false,true,false",
+        "false,false,false"
+    })
+    void anOutcomeBeforeTheDetachFollowsItsTransaction(boolean accept, boolean settle, boolean commit)
+            throws Exception {
         client.send(outcome(receiveOne(), inTransaction(accept ? Accepted.getInstance() : new Rejected()))
                 .setSettled(settle));
         detach();
@@ -138,7 +149,8 @@ class TransactionsTest extends FrameClient {
                 client.send(client.transfer(0).setState(inTransaction(null)).setMore(true), text("lost"));
                 detach();
             }
-            default -> client.send(client.transfer(0).setState(inTransaction(null)).setSettled(true), (byte) 1);
+            default ->
+                client.send(client.transfer(0).setState(inTransaction(null)).setSettled(true), (byte) 1);
         }
         assertCommitFails();
         assertThat(leftAfterClose()).isEmpty();

@@ -66,7 +66,10 @@ class TransportTest extends FrameClient {
         return Stream.of(
                 violation("a second open", "close amqp:illegal-state", c -> c.send(new Open().setContainerId("x"))),
                 violation("a channel in use", "close amqp:illegal-state", c -> c.send(begin())),
-                violation("an unused channel", "close amqp:illegal-state", c -> c.on(3).send(new End())),
+                violation(
+                        "an unused channel",
+                        "close amqp:illegal-state",
+                        c -> c.on(3).send(new End())),
                 violation("a handle in use", "close amqp:session:handle-in-use", c -> c.send(receiver(0, "x"))),
                 violation(
                         "a data offset in the header",
@@ -383,7 +386,8 @@ class TransportTest extends FrameClient {
         assertThat(attach.<Target>getTarget().getDurable()).isEqualTo(TerminusDurability.NONE);
         assertThat(attach.<Target>getTarget().getCapabilities()).isNull();
 
-        client.send(sender(2, null).setTarget(new Target().setDynamic(true).setDynamicNodeProperties(Map.of(policy, 1))));
+        client.send(
+                sender(2, null).setTarget(new Target().setDynamic(true).setDynamicNodeProperties(Map.of(policy, 1))));
         assertThat(linkError()).isEqualTo("amqp:invalid-field");
     }
 }

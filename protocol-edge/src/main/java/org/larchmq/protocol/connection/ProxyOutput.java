@@ -187,7 +187,8 @@ final class ProxyOutput implements SessionOutput {
 
     @Override
     public void destinationDeleted(DestinationKind kind, String name) {
-        if (reportsDeletions) ProxyCodec.put(begin(Event.DESTINATION_DELETED), kind).putString(name);
+        if (reportsDeletions)
+            ProxyCodec.put(begin(Event.DESTINATION_DELETED), kind).putString(name);
     }
 
     @Override

@@ -326,7 +326,9 @@ public final class EdgeConsumer {
         requeueDeclined();
         EdgeDelivery.giveBack(
                 channel,
-                new ArrayList<>(unsettled.stream().filter(EdgeDelivery::isRequeuedOnClose).toList()),
+                new ArrayList<>(unsettled.stream()
+                        .filter(EdgeDelivery::isRequeuedOnClose)
+                        .toList()),
                 how);
     }
 

@@ -105,7 +105,8 @@ final class InboundHeaders {
         to = fields.field(String.class, "to");
         builder.type(fields.field(String.class, "subject"));
         String replyTo = fields.field(String.class, "reply-to");
-        if (replyTo != null && !replyTo.isEmpty()) replyTo(Addresses.parse(replyTo).or(replyToKind));
+        if (replyTo != null && !replyTo.isEmpty())
+            replyTo(Addresses.parse(replyTo).or(replyToKind));
         builder.correlationId(MessageIds.read(fields, false));
         String contentType = fields.field(String.class, "content-type");
         if (JmsMapping.JAVA_OBJECT.equals(contentType)) declaredBodyType = MessageLayout.BODY_OBJECT;

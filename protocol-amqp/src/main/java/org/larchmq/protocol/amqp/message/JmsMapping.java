@@ -19,6 +19,7 @@ final class JmsMapping {
 
     /** Azure Service Bus's name for the delivery time. */
     static final String ENQUEUE_TIME = "x-opt-scheduled-enqueue-time";
+
     static final String JAVA_OBJECT = "application/x-java-serialized-object";
 
     static final String GROUP_SEQUENCE = "JMSXGroupSeq";

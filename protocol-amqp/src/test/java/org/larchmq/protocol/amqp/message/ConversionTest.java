@@ -121,8 +121,7 @@ class ConversionTest {
         InboundMessage message = new InboundMessage(NOW, piece -> AmqpWriter.append(body, piece));
         for (int at = 0; at < amqp.length; at += frameBytes)
             message.feed(
-                    ByteBuffer.wrap(amqp, at, Math.min(amqp.length - at, frameBytes)),
-                    at + frameBytes >= amqp.length);
+                    ByteBuffer.wrap(amqp, at, Math.min(amqp.length - at, frameBytes)), at + frameBytes >= amqp.length);
         return message.finish().encode(1, 1, body.toByteBuffer());
     }
 
