@@ -102,8 +102,8 @@ class LarchExtensionsTest extends AgainstBroker {
         Message received = session.createConsumer(queue).receive(SOON);
         assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(due.toEpochMilli());
         assertThat(received.getJMSDeliveryTime())
-                .as("at once when the machine was slow")
-                .isEqualTo(Math.max(due.toEpochMilli(), received.getJMSTimestamp()));
+                .as("an instant that has passed before the send is a delay of 1 ms")
+                .isEqualTo(Math.max(due.toEpochMilli(), received.getJMSTimestamp() + 1));
         assertThat(received.getStringProperty("JMSXGroupID")).isEqualTo("ann");
         assertThat(received.getStringProperty("JMS_LARCH_KEYS")).isEqualTo("o-1");
     }
