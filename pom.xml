@@ -49,7 +49,10 @@
     <!-- JUnit tags of the other test tiers: see the profiles ci and soak -->
     <excludedGroups>slow,integration,soak</excludedGroups>
     <soak>false</soak>
-    <!-- more JVMs than CPUs on a small machine: many tests wait for timeouts and elections -->
+    <!--
+      More JVMs than CPUs on a small machine: many tests wait for timeouts and elections. Modules that .mvn/maven.config lets
+      build beside others use one, because each JVM spends seconds on loading and compiling classes.
+    -->
     <forkCount>3</forkCount>
     <!-- each module has its own -->
     <automatic.module.name>org.larchmq</automatic.module.name>

@@ -46,7 +46,7 @@ step() {
 
 # The command of docs/internals/releasing.md, without touching the local Maven repository.
 release() {
-    mvn -B -q -T2 -Prelease -DskipTests deploy -DaltDeploymentRepository="releases::$LARCHMQ_REPOSITORY" -Dmaven.install.skip
+    mvn -B -q -Prelease -DskipTests deploy -DaltDeploymentRepository="releases::$LARCHMQ_REPOSITORY" -Dmaven.install.skip
 }
 
 forget_test_reports() {

@@ -12,6 +12,7 @@
   <description>Load generator and fault rigs</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.bench</automatic.module.name>
   </properties>
 

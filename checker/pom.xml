@@ -12,6 +12,7 @@
   <description>History records and the checker of the delivery invariants, used by tests and fault rigs</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.checker</automatic.module.name>
   </properties>
 

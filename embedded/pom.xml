@@ -12,6 +12,7 @@
   <description>A broker inside the tests of an application, with a JUnit 5 extension</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.embedded</automatic.module.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>AMQP 1.0 for third-party clients</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.protocol.amqp</automatic.module.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>What all client protocols share: listeners, TLS, authentication, limits and sessions</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.protocol.edge</automatic.module.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>The endpoint that speaks the LarchMQ wire protocol with clients</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.protocol.larch</automatic.module.name>
   </properties>
 

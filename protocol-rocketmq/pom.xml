@@ -12,6 +12,7 @@
   <description>RocketMQ's gRPC and remoting protocols</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.protocol.rocketmq</automatic.module.name>
   </properties>
 

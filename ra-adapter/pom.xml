@@ -13,6 +13,7 @@
   <description>Resource adapter for application servers (Jakarta Connectors 2.1)</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.ra</automatic.module.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>Small programs a newcomer runs first</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.samples</automatic.module.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>Auto-configuration for Spring Boot 3.5 and 4.x</description>
 
   <properties>
+    <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.spring</automatic.module.name>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- the oldest, so that Gradle does not upgrade an application's own Boot 4 modules -->

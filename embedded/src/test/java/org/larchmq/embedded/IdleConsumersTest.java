@@ -91,6 +91,7 @@ class IdleConsumersTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void stuckConsumerKeepsOnlyTheGroupItWorksOn(Kind kind) throws Exception {
         send(kind, 40, 8);
         var all = new CountDownLatch(40);

@@ -36,6 +36,7 @@ class ShardedConformanceTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void transactionsAndSubscriptionsConform() {
         run(Stream.of("chapter6.TransactionTest", "chapter8.SubscriptionTest")
                 .map(name -> DiscoverySelectors.selectClass(SUITE + "." + name))

@@ -57,6 +57,7 @@ import org.larchmq.routing.SlotTable;
 
 /** Clients on a cluster of three shards. Names below {@code keyed} are partitioned, and those below {@code far} are on c. */
 @Timeout(120)
+@Tag("slow")
 class ShardRoutingTest {
     private static final List<String> SHARDS = List.of("main", "b", "c");
     private static final int GROUPS = 12;
@@ -518,7 +519,6 @@ class ShardRoutingTest {
     }
 
     @Test
-    @Tag("slow")
     void bareNameWaitsForItsShardInsteadOfGuessing() throws Exception {
         try (JMSContext context = factory("c", "").createContext()) {
             context.createConsumer(context.createTopic("far.awaited"));
@@ -536,7 +536,6 @@ class ShardRoutingTest {
     }
 
     @Test
-    @Tag("slow")
     void lostShardEndsOnlyTheConnectionsThatDependOnIt() throws Exception {
         JMSContext idle = qpid("b", "");
         Queue queue = idle.createQueue("keyed.outage");

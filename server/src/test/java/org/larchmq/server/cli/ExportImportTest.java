@@ -76,6 +76,7 @@ class ExportImportTest {
     }
 
     @Test
+    @Tag("slow")
     void consumersOfAnotherClusterSeeTheSameMessages() throws Exception {
         int count = sendEveryKind();
         Path file = export(broker, "--complete");

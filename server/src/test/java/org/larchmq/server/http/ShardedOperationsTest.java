@@ -46,6 +46,7 @@ import org.larchmq.server.process.AdminClient;
 /** Administers three shards through a follower of main and the leader of b. Answers are checked against the OpenAPI document. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class ShardedOperationsTest {
     private static final List<String> ALL = List.of("main", "b", "c");
     private static final int MESSAGES = 24;
@@ -444,7 +445,6 @@ class ShardedOperationsTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    @Tag("slow")
     void aLostShardIsNamedThenRestoredDrainedAndRemoved() throws Exception {
         fill("keyed.lost");
         Path backup = directory.resolve("backup");

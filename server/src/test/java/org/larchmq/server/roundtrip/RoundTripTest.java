@@ -27,8 +27,9 @@ import org.larchmq.server.roundtrip.Observation.Aspect;
 
 /**
  * Operations that must change nothing. After each, the broker looks as it did before, and in further use behaves like a broker with
- * the same seed that was left alone. {@code -Dlarchmq.seed} selects the seed of the default tier.
+ * the same seed that was left alone. {@code -Dlarchmq.seed} selects one seed.
  */
+@Tag("slow")
 class RoundTripTest {
     @TempDir
     Path directory;
@@ -55,16 +56,11 @@ class RoundTripTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> oneSeed() {
-        return operations(Long.getLong("larchmq.seed", 1));
-    }
-
-    @TestFactory
-    @Tag("slow")
-    Stream<DynamicTest> moreSeeds() {
-        return LongStream.rangeClosed(2, Boolean.getBoolean("soak") ? 100 : 4)
-                .boxed()
-                .flatMap(this::operations);
+    Stream<DynamicTest> operationsChangeNothing() {
+        Long only = Long.getLong("larchmq.seed");
+        LongStream seeds =
+                only != null ? LongStream.of(only) : LongStream.rangeClosed(1, Boolean.getBoolean("soak") ? 100 : 4);
+        return seeds.boxed().flatMap(this::operations);
     }
 
     private Stream<DynamicTest> operations(long seed) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.ConsoleRole;
@@ -30,6 +31,7 @@ import org.larchmq.server.operation.Operations;
  *
  * <p>The broker makes the check, so outside the soak tier each command runs only for one allowed and one refused user.
  */
+@Tag("slow")
 class OperationMatrixTest {
     private static final String CONTEXTS = "larchmq.contexts";
 
