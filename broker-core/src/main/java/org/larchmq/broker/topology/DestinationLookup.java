@@ -35,6 +35,7 @@ public final class DestinationLookup {
     private final Ownership ownership;
     private final ShardQueries queries;
     private final Set<String> warned = new HashSet<>();
+    private final Set<String> claimed = new HashSet<>();
 
     public DestinationLookup(ShardState state, Ownership ownership, ShardQueries queries) {
         this.state = state;
@@ -56,6 +57,24 @@ public final class DestinationLookup {
 
     /** Answers a {@link Presence}, or SHARD_UNAVAILABLE if that depends on a shard that does not reply; now or later. */
     void find(DestinationKind kind, String name, Consumer<Answer> done) {
+        search(kind, name, answer -> {
+            if (answer == Presence.SUBSCRIBED && !Wildcards.isPattern(name)) warnOfNewTopic(name);
+            done.accept(answer);
+        });
+    }
+
+    private void warnOfNewTopic(String name) {
+        if (claimed.size() >= MAX_WARNINGS || !claimed.add(name)) return;
+        LOG.warn(
+                "LMQ229 The new bare name '{}' means a topic for AMQP clients, because a wildcard subscription matches it."
+                        + " A topic keeps no messages for later receivers. If you meant a queue, write queue://{} or create"
+                        + " the queue with `larchmq destination create`{}",
+                name,
+                name,
+                claimed.size() == MAX_WARNINGS ? ". Further names are not logged" : "");
+    }
+
+    private void search(DestinationKind kind, String name, Consumer<Answer> done) {
         boolean isTopic = kind.isTopic();
         List<String> shards =
                 ownership.isSharded() ? ownership.routes().readers(kind, name) : List.of(ownership.self());

@@ -507,6 +507,26 @@ class ShardRoutingTest {
         }
     }
 
+    /** The former owner deletes its empty copy after the prune. */
+    @Test
+    @Tag("slow")
+    void bareNameOfAnEmptyQueueStaysAQueueWhenItMovesToAnotherShard() throws Exception {
+        JMSContext context = qpid("main", "");
+        context.createConsumer(context.createQueue("moved.idle")).close();
+        context.createConsumer(context.createTopic("moved.>"));
+        place("moved.idle", List.of("c"), SlotTable.By.NAME);
+        administer("main", admin -> admin.placement().prune("moved.idle", false));
+        ShardedCluster.await(
+                "the former owner has deleted it",
+                () -> cluster.onShard("main", main -> main.state().find(false, "moved.idle") == null));
+        try (RawClient client = new RawClient(port("b")).open()) {
+            client.send(RawClient.receiver(0, "moved.idle"));
+
+            assertThat(client.expect(Attach.class).getSource().getDistributionMode())
+                    .isNotEqualTo(Termini.COPY);
+        }
+    }
+
     @Test
     void foreignNameThatExistsOnAnotherShardIsReachable() {
         try (JMSContext java = new LarchConnectionFactory("tcp://127.0.0.1:" + cluster.port("main")).createContext()) {
