@@ -720,6 +720,24 @@ def full_queue_withholds_credit(client, name):
     expect({delivery.remote_state for delivery in sent}, {Delivery.ACCEPTED})
 
 
+@scenario()
+def new_anonymous_link_to_full_queue(client, name):
+    queue = f"limited.{name}"
+    filler = client.sender(queue, QUEUE).link
+    fillers = [filler.send(Message(body=number)) for number in range(100)]
+    client.wait(lambda: fillers[-1].settled, msg="the queue to fill up")
+    relay = client.sender(None).link
+    relay.send(Message(address=queue, body=100))
+    client.sender(name).close()  # a round trip, so that the message precedes the detach
+    relay.close()
+    client.sender(name).close()
+    expect(bool(relay.state & relay.REMOTE_CLOSED), differs("A full queue", artemis=True, larchmq=False))
+    inbox = client.inbox(queue)
+    inbox.link.flow(101)
+    expect(inbox.take(101), list(range(101)))
+    client.wait(lambda: relay.state & relay.REMOTE_CLOSED, msg="the detach")
+
+
 # ---- transactions
 
 @scenario(True, False)

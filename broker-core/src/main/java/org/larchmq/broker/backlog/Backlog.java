@@ -36,6 +36,9 @@ public final class Backlog {
     /** Credit assumes messages of at least this size, because a producer's next message may be larger than its last. */
     static final long MIN_CREDITED_BYTES = 64 << 10;
 
+    /** How many messages a full backlog takes before it admits no further producer that sends ahead of its credit. */
+    public static final int MAX_OVERDRAFT = 1_000;
+
     private final Backlogs room;
     private final Foundation shard;
     private final Dispatcher dispatcher;
@@ -71,6 +74,9 @@ public final class Backlog {
     private long spaceSeenNanos;
 
     private boolean hasHadSpace;
+
+    /** The credited messages since the first overdraft; -1 if there was none since the backlog last had space. */
+    private long overdraft = -1;
 
     Backlog(Backlogs room, Foundation shard, Dispatcher dispatcher, Destination destination, BacklogLimits limits) {
         this.dispatcher = dispatcher;
@@ -117,6 +123,7 @@ public final class Backlog {
     private void sawSpace(long nowNanos) {
         spaceSeenNanos = nowNanos;
         hasHadSpace = true;
+        overdraft = -1;
     }
 
     // ---- producers with credit
@@ -150,6 +157,13 @@ public final class Backlog {
         return Math.max(0, free - reserved - (free - reserved) / 2);
     }
 
+    /** Decides about the first message of a producer that has sent it before it could ask for credit. */
+    public boolean admitsOverdraft(CreditRequest request) {
+        if (!stopsSenders() || share(request, 0) != FULL) return true;
+        overdraft = Math.max(0, overdraft);
+        return overdraft < MAX_OVERDRAFT;
+    }
+
     /** Notes credit that was granted after a call of {@link #share}. */
     public void promise(int messages) {
         promised.add(messages);
@@ -162,6 +176,7 @@ public final class Backlog {
             return;
         }
         promised.useOne();
+        if (overdraft >= 0) overdraft++;
         untilMeasurement--;
         add(message);
     }

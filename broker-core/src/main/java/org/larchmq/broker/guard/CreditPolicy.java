@@ -8,10 +8,12 @@ import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.loop.WarningPace;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Answer.Granted;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.store.log.CommitLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +50,10 @@ final class CreditPolicy {
     record Producer(
             Client client, Account account, Destination destination, List<Backlog> backlogs, long messageBytes) {}
 
-    Granted grant(Producer producer, CreditRequest request) {
+    Answer grant(Producer producer, CreditRequest request) {
+        for (Backlog backlog : producer.backlogs) {
+            if (request.hasMessage() && !backlog.admitsOverdraft(request)) return refuse(producer, backlog);
+        }
         long most = Long.MAX_VALUE;
         if (!producer.destination.kind().isTemporary()) {
             if (!log.acceptsMessages())
@@ -100,6 +105,15 @@ final class CreditPolicy {
         if (account.hasRate() || log.spacePressure() > 0) return new Granted(1);
         if (!backlogs.hasLimits()) return Granted.UNLIMITED;
         return new Granted((int) Math.max(1, Math.min(MAX_FIRST_CREDIT, backlogs.leastCapacity() / TOLERATED_PART)));
+    }
+
+    private Answer refuse(Producer producer, Backlog backlog) {
+        String why = backlog.describeLimit() + ", and has taken " + Backlog.MAX_OVERDRAFT
+                + " more from new links without a target address";
+        String remedy = "give the link a target address, or reuse one link, so that the producer waits for credit";
+        if (warnings.permits("rejects " + backlog.destination()))
+            LOG.warn("LMQ228 Rejected a message of {}: {}. Remedy: {}", producer.client.describe(), why, remedy);
+        return new Answer.Refused(ErrorCode.LIMIT_REACHED, why + "; " + remedy);
     }
 
     private Granted withhold(Producer producer, CreditRequest request, String subject, Supplier<String> reason) {

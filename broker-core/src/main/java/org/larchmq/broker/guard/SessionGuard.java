@@ -305,7 +305,7 @@ public final class SessionGuard {
         }
 
         /** Grants credit. A session without the permission gets it too, so that its send is refused with the reason. */
-        public Answer.Granted grant(CreditRequest request) {
+        public Answer grant(CreditRequest request) {
             renewIfOutdated();
             if (!isAllowed) return new Answer.Granted(1);
             return room.credit.grant(

@@ -9,11 +9,17 @@ import org.larchmq.message.ProtocolException;
  * @param wanted what its pace needs; it gets less near a limit, and more far from one
  * @param unused the credit that the producer still has
  * @param waitedMillis how long it has been refused credit while it had none
+ * @param hasMessage whether a new producer has sent its first message already. The request is refused with LIMIT_REACHED if a full
+ *     destination takes no more such messages.
  */
 @NullMarked
-public record CreditRequest(int wanted, int unused, int waitedMillis) {
+public record CreditRequest(int wanted, int unused, int waitedMillis, boolean hasMessage) {
     /** The most credit that a producer ever has. */
     public static final int MAX_MESSAGES = 2000;
+
+    public CreditRequest(int wanted, int unused, int waitedMillis) {
+        this(wanted, unused, waitedMillis, false);
+    }
 
     public CreditRequest {
         if (wanted < 0 || unused < 0 || waitedMillis < 0)

@@ -3,11 +3,13 @@ package org.larchmq.broker.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.CreditRequest;
@@ -110,6 +112,27 @@ class CreditPolicyTest extends GuardFixture {
         assertThat(log.lines()).singleElement().asString().contains("LMQ220", "orders", "limit.messages", "Remedy");
         SimulatedClient withoutCredit = broker.connect();
         assertThat(send(withoutCredit, withoutCredit.queue("orders"))).isEqualTo(ErrorCode.LIMIT_REACHED);
+    }
+
+    @Test
+    void aFullQueueTakesAMarginOfFirstMessagesAndMoreOnceItHasHadSpace() {
+        set("queue://orders", "limit.messages", "2");
+        Producer producer = new Producer();
+        producer.fill(1);
+        Supplier<Answer> first = () -> broker.answer(then -> producer.client.session.requestCredit(
+                        producer.client.request(then), producer.handle, new CreditRequest(8, 0, 0, true)))
+                .answer();
+        assertThat(first.get()).isEqualTo(Answer.Granted.NOTHING);
+        producer.send(Backlog.MAX_OVERDRAFT - 1, 1);
+        assertThat(first.get()).isEqualTo(Answer.Granted.NOTHING);
+        producer.send(1, 1);
+
+        assertThat(((Answer.Refused) first.get()).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
+        assertThat(producer.ask(0)).as("other producers wait").isZero();
+        assertThat(log.lines()).last().asString().contains("LMQ228", "orders", "Remedy");
+        consume(Backlog.MAX_OVERDRAFT + 1);
+        producer.fill(1);
+        assertThat(first.get()).isEqualTo(Answer.Granted.NOTHING);
     }
 
     @Test

@@ -2,8 +2,10 @@ package org.larchmq.protocol.amqp;
 
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.qpid.protonj2.codec.CodecFactory;
 import org.apache.qpid.protonj2.codec.DecoderState;
 import org.apache.qpid.protonj2.types.Symbol;
@@ -35,9 +37,13 @@ final class AmqpConnection {
     private final Caller caller;
     private final DecoderState decoder = CodecFactory.getDecoder().newDecoderState();
     private final Map<Integer, AmqpSession> sessions = new HashMap<>();
+    /** The sessions whose end is not answered yet. */
+    private final Map<Integer, AmqpSession> ending = new HashMap<>(0);
+
     private @Nullable LinkContext context;
     private @Nullable Future<?> heartbeat;
     private int channelMax;
+    private boolean isClosing;
 
     /** Answers the client's protocol header. */
     AmqpConnection(EdgeConnection edge, FrameOutput out, Caller caller) {
@@ -50,7 +56,7 @@ final class AmqpConnection {
     /** @throws Violation if the frame ends the connection */
     void ingest(byte[] bytes) {
         Frame frame = Frame.decode(bytes, decoder);
-        if (frame == null) return;
+        if (frame == null || isClosing) return;
         if (context == null) open(frame);
         else if (frame.channel() > channelMax)
             throw Violation.ofConnection(
@@ -144,6 +150,8 @@ final class AmqpConnection {
         if (begin.hasRemoteChannel() || sessions.containsKey(frame.channel()))
             throw Violation.ofConnection(
                     AmqpError.ILLEGAL_STATE, "a session must begin on an unused channel, without a remote-channel");
+        AmqpSession earlier = ending.get(frame.channel());
+        if (earlier != null) earlier.stopWithholding(); // its reply must precede this one
         var session = new AmqpSession(shared, frame.channel(), begin);
         shared.budget().charge(session, frame.sizeBytes());
         sessions.put(frame.channel(), session);
@@ -161,7 +169,9 @@ final class AmqpConnection {
         AmqpSession session = sessionOf(frame);
         sessions.remove(frame.channel());
         shared.budget().refund(session);
-        session.remotelyEnded();
+        int channel = frame.channel();
+        ending.put(channel, session);
+        session.remotelyEnded(() -> ending.remove(channel));
     }
 
     /** Resumes the links for which a flow or a settlement has made room. */
@@ -170,11 +180,23 @@ final class AmqpConnection {
             context.blocked().removeIf(ConsumerLink::resumeIfUnblocked);
     }
 
-    /** The reply confirms all acknowledgements, and that the client id is free. */
+    /** The reply follows withheld outcomes. Meanwhile the connection is read, to notice if the client gives up. */
     private void close(LinkContext shared, Close close) {
+        isClosing = true;
         edge.pauseReads();
         Ending how = close.getError() == null ? Ending.DETACHED : Ending.FAILED;
         sessions.values().forEach(session -> session.endLinks(how));
+        List<AmqpSession> all = Stream.concat(ending.values().stream(), sessions.values().stream())
+                .toList();
+        shared.session().whenSendsAnswered(() -> {
+            Countdown.afterAll(all, AmqpSession::afterOutcomes, () -> leave(shared));
+            edge.resumeReads();
+        });
+    }
+
+    /** The reply confirms all acknowledgements, and that the client id is free. */
+    private void leave(LinkContext shared) {
+        edge.pauseReads();
         shared.session().leave(done -> {
             out.frame(0, new Close());
             edge.closeGracefully();

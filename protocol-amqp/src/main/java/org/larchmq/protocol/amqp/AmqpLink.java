@@ -59,6 +59,14 @@ abstract class AmqpLink {
     /** Drops a partly transferred message. */
     abstract void releaseBuffers();
 
+    /** Runs a task, possibly at once, when the link withholds no outcome until a full destination has space. */
+    void afterOutcomes(Runnable task) {
+        task.run();
+    }
+
+    /** Sends the withheld outcomes now, and the replies that wait for them. */
+    void stopWithholding() {}
+
     final Name name() {
         return new Name(remote.getRole(), remote.getName());
     }
@@ -142,13 +150,20 @@ abstract class AmqpLink {
         sendDetach(new Detach().setClosed(true).setError(why));
     }
 
-    final void remotelyDetached(Detach detach) {
-        if (isEnded) return;
+    /** The reply follows withheld outcomes, which stops a client that uses a new link for each message and awaits only that. */
+    final void remotelyDetached(Detach detach, Runnable replied) {
+        if (isEnded) {
+            replied.run();
+            return;
+        }
         context.connection().pauseReads();
         end(Ending.of(detach), answer -> {
             Detach reply = new Detach().setClosed(detach.getClosed());
             if (answer instanceof Answer.Refused refused) reply.setError(Errors.condition(refused));
-            sendDetach(reply);
+            afterOutcomes(() -> {
+                sendDetach(reply);
+                replied.run();
+            });
             context.connection().resumeReads();
         });
     }
@@ -169,6 +184,7 @@ abstract class AmqpLink {
     private void end(Ending how, Consumer<Answer> done) {
         isEnded = true;
         releaseBuffers();
+        if (how == Ending.FAILED) stopWithholding();
         Address created = temporary;
         detach(how, created == null ? done : answer -> session.delete(created, done));
     }

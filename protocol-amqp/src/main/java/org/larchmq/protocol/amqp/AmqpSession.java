@@ -2,7 +2,11 @@ package org.larchmq.protocol.amqp;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
@@ -34,6 +38,9 @@ final class AmqpSession {
     private final long handleMax;
     private final Map<Long, AmqpLink> links = new HashMap<>();
     private final Map<AmqpLink.Name, AmqpLink> linksByName = new HashMap<>();
+    /** The links whose detach is not answered yet. */
+    private final Set<AmqpLink> detaching = new LinkedHashSet<>(0);
+
     private final SentDeliveries sent;
     private int nextIncomingId;
     private int announcedIncomingId;
@@ -130,6 +137,9 @@ final class AmqpSession {
         if (attach.getRole() == Role.RECEIVER) link = new ConsumerLink(this, attach);
         else if (attach.hasCoordinator()) link = new CoordinatorLink(this, attach);
         else link = new ProducerLink(this, attach);
+        for (AmqpLink earlier : List.copyOf(detaching)) { // its reply must precede this one
+            if (earlier.remote.getHandle() == handle || earlier.name().equals(link.name())) earlier.stopWithholding();
+        }
         isTransacted |= link instanceof CoordinatorLink;
         context.budget().charge(link, frameBytes);
         links.put(handle, link);
@@ -149,20 +159,40 @@ final class AmqpSession {
         links.remove(detach.getHandle());
         linksByName.remove(link.name(), link);
         context.budget().refund(link);
-        link.remotelyDetached(detach);
+        detaching.add(link);
+        link.remotelyDetached(detach, () -> detaching.remove(link));
     }
 
     /** The reply follows the answers to what the session has sent, and confirms its acknowledgements. */
-    void remotelyEnded() {
+    void remotelyEnded(Runnable replied) {
         endLinks(Ending.DETACHED);
         links.values().forEach(context.budget()::refund);
-        if (hasSentEnd) return;
+        if (hasSentEnd) {
+            replied.run();
+            return;
+        }
         context.connection().pauseReads();
         context.session().sync(done -> {
-            send(new End());
-            hasSentEnd = true;
+            afterOutcomes(() -> {
+                send(new End());
+                hasSentEnd = true;
+                replied.run();
+            });
             context.connection().resumeReads();
         });
+    }
+
+    /** See {@link AmqpLink#afterOutcomes}. */
+    void afterOutcomes(Runnable task) {
+        Countdown.afterAll(allLinks(), AmqpLink::afterOutcomes, task);
+    }
+
+    void stopWithholding() {
+        allLinks().forEach(AmqpLink::stopWithholding);
+    }
+
+    private List<AmqpLink> allLinks() {
+        return Stream.concat(detaching.stream(), links.values().stream()).toList();
     }
 
     void endLinks(Ending how) {

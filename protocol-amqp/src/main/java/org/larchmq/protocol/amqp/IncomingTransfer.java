@@ -122,32 +122,41 @@ final class IncomingTransfer {
     private void sendTo(Address to, InboundMessage complete, Consumer<Answer> done) {
         String bareReplyTo = complete.bareReplyTo();
         if (bareReplyTo == null) {
-            store(to, complete, done);
+            admit(to, complete, done);
             return;
         }
         context.addresses().resolveReplyTo(bareReplyTo, replyTo -> {
             complete.replyTo(replyTo);
-            store(to, complete, done);
+            admit(to, complete, done);
         });
+    }
+
+    private void admit(Address to, InboundMessage complete, Consumer<Answer> done) {
+        credit.admit(to, () -> store(to, complete, done), why -> answerRefusal(why, done));
     }
 
     private void store(Address to, InboundMessage complete, Consumer<Answer> done) {
         EdgeTransaction work = transaction == null ? null : transaction.work();
+        Consumer<Answer> paced = done;
         try {
             MessageBuilder builder = complete.finish();
             countAsArrived();
-            Consumer<Answer> paced = credit.use(to, work, done);
+            paced = credit.use(to, work, done);
             if (upload != null) context.session().send(to, builder, upload, work, paced);
             else context.session().send(to, builder, requireNonNullElse(wholeBody, NO_BODY), work, paced);
         } catch (ProtocolException e) {
-            refuse(Errors.refusal(e), done);
+            refuse(Errors.refusal(e), paced);
         }
     }
 
     private void refuse(Answer.Refused why, Consumer<Answer> done) {
+        context.connection().endpoint().tallies().refused(why.code());
+        answerRefusal(why, done);
+    }
+
+    private void answerRefusal(Answer.Refused why, Consumer<Answer> done) {
         discard();
         if (transaction != null) transaction.work().setRollbackOnly(why);
-        context.connection().endpoint().tallies().refused(why.code());
         done.accept(why);
     }
 

@@ -98,6 +98,17 @@ final class ProducerLink extends InboundLink {
     }
 
     @Override
+    void afterOutcomes(Runnable task) {
+        if (credit == null) task.run();
+        else credit.afterOutcomes(task);
+    }
+
+    @Override
+    void stopWithholding() {
+        if (credit != null) credit.stopWithholding();
+    }
+
+    @Override
     void release() {
         if (credit != null) credit.close();
         if (address != null) session.release(address);

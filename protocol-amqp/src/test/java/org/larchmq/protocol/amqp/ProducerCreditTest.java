@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -24,12 +25,17 @@ import org.apache.qpid.jms.JmsSendTimedOutException;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Properties;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Flow;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.ShardedCluster;
 
@@ -186,19 +192,93 @@ class ProducerCreditTest extends AmqpBroker {
                 .anyMatch(frame -> frame instanceof Disposition outcome && outcome.getState() instanceof Accepted);
     }
 
+    /** Qpid JMS awaits no outcome of a non-persistent message, but it awaits the reply to each close. */
+    @ParameterizedTest
+    @CsvSource({"link,true", "session,true", "connection,true", "link,false", "connection,false"})
+    void aNewProducerForEachMessageWaitsAtTheLimit(String scope, boolean isAnonymous) throws Exception {
+        set("limit.messages", "2");
+        Connection shared = connect("");
+        Session sharedSession = shared.createSession();
+        Queue queue = sharedSession.createQueue(name);
+        sharedSession.createProducer(queue).close(); // creates it
+        FutureTask<?> sending = new FutureTask<>(() -> {
+            for (String text : texts("m", 5)) {
+                Connection connection = scope.equals("connection") ? connect("") : shared;
+                Session session = scope.equals("link") ? sharedSession : connection.createSession();
+                MessageProducer producer = session.createProducer(isAnonymous ? null : queue);
+                producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+                if (isAnonymous) producer.send(queue, session.createTextMessage(text));
+                else producer.send(session.createTextMessage(text));
+                if (scope.equals("link")) producer.close();
+                else if (scope.equals("session")) session.close();
+                else connection.close();
+            }
+            return null;
+        });
+        new Thread(sending).start();
+        int most = isAnonymous ? 3 : 2;
+        ShardedCluster.await("the queue is full", () -> backlog() >= most);
+        assertThatThrownBy(() -> sending.get(50, MILLISECONDS)).isInstanceOf(TimeoutException.class);
+
+        assertThat(receive(shared, 5, most)).isEqualTo(texts("m", 5));
+        sending.get(SOON, MILLISECONDS);
+    }
+
+    /** The client uses each handle and channel again at once, so the replies must keep their order. */
     @Test
-    void aNewAnonymousLinkForEachTransactionWaitsAtTheLimit() throws Exception {
+    @Tag("slow")
+    void newAnonymousLinksThatAwaitNothingAreRejectedBeyondTheMargin() throws Exception {
+        set("limit.messages", "1");
+        fill(1);
+        RawClient client = closeLater(new RawClient(port()).open());
+        byte[] message = RawClient.encode(new Properties().setTo(name), new AmqpValue<>("over"));
+        for (int i = 0; i < 1002; i++) {
+            client.send(RawClient.sender(0, null));
+            client.send(client.transfer(0), message);
+            if (i % 100 != 0) {
+                client.send(new Detach().setHandle(0).setClosed(true));
+            } else {
+                client.send(new End());
+                client.send(RawClient.begin());
+            }
+        }
+
+        for (int i = 0; i < 1002; i++) {
+            client.expect(Attach.class);
+            DeliveryState outcome = client.expect(Disposition.class).getState();
+            if (i < 1000) assertThat(outcome).isInstanceOf(Accepted.class);
+            else assertThat(outcome.toString()).contains("resource-limit-exceeded", "limit.messages", "target address");
+            assertThat(client.read()).isInstanceOf(i % 100 != 0 ? Detach.class : End.class);
+        }
+        assertThat(backlog()).isEqualTo(1001);
+
+        client.send(RawClient.sender(0, null));
+        client.send(client.transfer(0), message);
+        assertThat(client.expect(Disposition.class).getState()).isInstanceOf(Rejected.class);
+        client.send(RawClient.receiver(1, name + "-other"));
+        assertThat(client.read()).as("a rejected link gets no more credit").isInstanceOf(Attach.class);
+        set("limit.messages", "2000");
+        client.expect(Flow.class);
+        client.send(client.transfer(0), message);
+        assertThat(client.expect(Disposition.class).getState()).isInstanceOf(Accepted.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewAnonymousLinkForEachTransactionWaitsAtTheLimit(boolean closesFirst) throws Exception {
         set("limit.messages", "2");
         fill(2);
         Session session = connect("").createSession(Session.SESSION_TRANSACTED);
-        session.createProducer(null).send(session.createQueue(name), session.createMessage());
+        MessageProducer producer = session.createProducer(null);
+        producer.send(session.createQueue(name), session.createMessage());
+        if (closesFirst) producer.close();
         FutureTask<?> commit = new FutureTask<>(() -> {
             session.commit();
             return null;
         });
         new Thread(commit).start();
         ShardedCluster.await("it is committed", () -> backlog() == 3);
-        assertThatThrownBy(() -> commit.get(200, MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        assertThatThrownBy(() -> commit.get(100, MILLISECONDS)).isInstanceOf(TimeoutException.class);
 
         set("limit.messages", "10");
         commit.get(SOON, MILLISECONDS);

@@ -1,12 +1,14 @@
 package org.larchmq.protocol.amqp;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.protocol.amqp.AmqpBroker.SOON;
 
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidClientIDRuntimeException;
 import jakarta.jms.JMSConsumer;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -351,6 +354,30 @@ class ShardRoutingTest {
             assertOnceAndInGroupOrder(received, 0, 60);
             sending.get();
         }
+    }
+
+    @Test
+    void aNewAnonymousLinkToAFullQueueOnAnotherShardWaitsAtItsClose() throws Exception {
+        set("far.relayed", "limit.messages", "1");
+        FutureTask<?> sending = new FutureTask<>(() -> {
+            for (int number = 0; number < 4; number++) {
+                try (JMSContext context = factory("b", "").createContext()) {
+                    context.createProducer()
+                            .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
+                            .send(context.createQueue("far.relayed"), Integer.toString(number));
+                }
+            }
+            return null;
+        });
+        new Thread(sending).start();
+        ShardedCluster.await("the queue is overfull", () -> backlog("c", "far.relayed") >= 2);
+        assertThatThrownBy(() -> sending.get(50, MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        assertThat(backlog("c", "far.relayed")).isEqualTo(2);
+
+        JMSContext context = qpid("main", "");
+        assertThat(receive(context.createConsumer(context.createQueue("far.relayed")), 4))
+                .containsExactly(0, 1, 2, 3);
+        sending.get();
     }
 
     @Test

@@ -67,7 +67,7 @@ final class RemoteSession extends PartialSession {
             return;
         }
         ByteWriter out = connection.begin(Call.REQUEST_CREDIT).putInt(requestId).putInt(destination);
-        out.putInt(request.wanted()).putInt(request.unused()).putInt(request.waitedMillis());
+        put(out.putInt(request.wanted()).putInt(request.unused()).putInt(request.waitedMillis()), request.hasMessage());
     }
 
     @Override

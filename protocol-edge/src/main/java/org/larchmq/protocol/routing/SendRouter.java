@@ -166,6 +166,9 @@ final class SendRouter {
         Answer least = answers.get(0);
         for (Answer answer : answers) {
             if (Answers.has(answer, ErrorCode.INVALID_DESTINATION)) return answer; // it has closed the handle
+        }
+        for (Answer answer : answers) {
+            if (Answers.has(answer, ErrorCode.LIMIT_REACHED)) return answer;
             if (answer instanceof Answer.Granted granted
                     && !(least instanceof Answer.Granted other && other.messages() <= granted.messages()))
                 least = granted;

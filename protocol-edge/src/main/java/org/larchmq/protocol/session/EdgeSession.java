@@ -39,11 +39,15 @@ import org.larchmq.wire.Protocol;
 public final class EdgeSession {
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /** Bounds the closed producers that still withhold confirmations; the oldest gives them beyond that. */
+    private static final int MAX_CLOSING_PRODUCERS = 1024;
+
     private final BrokerChannel channel;
     private final Access access;
     private final DestinationHandles destinations;
     private final SendQueue sends;
     private final Set<ProducerCredit> producers = new LinkedHashSet<>(0);
+    private final Set<ProducerCredit> closingProducers = new LinkedHashSet<>(0);
     private final ClientIdClaim clientId = new ClientIdClaim();
     private final long producerId = RANDOM.nextLong() >>> 2; // RocketMQ clients need it as a positive offset
     private long lastSequence;
@@ -140,9 +144,23 @@ public final class EdgeSession {
      * @param increased called when more credit may be available
      */
     public ProducerCredit producerCredit(@Nullable Address to, Runnable increased) {
-        var producer = new ProducerCredit(channel, sends, to, increased, producers::remove);
+        var producer = new ProducerCredit(channel, sends, to, increased, this::producerClosed);
         producers.add(producer);
         return producer;
+    }
+
+    private void producerClosed(ProducerCredit producer) {
+        if (!producer.isWithholding()) {
+            producers.remove(producer);
+            closingProducers.remove(producer);
+        } else if (closingProducers.add(producer) && closingProducers.size() > MAX_CLOSING_PRODUCERS) {
+            closingProducers.iterator().next().stopWithholding();
+        }
+    }
+
+    /** Runs a task when the broker has answered all sends. Abort unfinished uploads first. */
+    public void whenSendsAnswered(Runnable task) {
+        sends.whenAllAnswered(task);
     }
 
     /** Sends a message of any size, in order with the session's other sends. The body is copied. */
@@ -223,6 +241,7 @@ public final class EdgeSession {
      * id. Abort unfinished uploads first.
      */
     public void leave(Consumer<Answer> done) {
+        List.copyOf(producers).forEach(ProducerCredit::stopWithholding);
         sends.whenAllAnswered(() -> {
             if (channel.router() == null) sync(done);
             else request(BrokerSession::leave, done);

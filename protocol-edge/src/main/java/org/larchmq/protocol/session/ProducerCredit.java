@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.CreditRequest;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.message.Address;
 
 /**
@@ -21,6 +22,10 @@ import org.larchmq.protocol.message.Address;
  * <p>An anonymous producer has an allowance for each destination that it uses, but one credit for all of them. A message can thus
  * overdraw an allowance, and the producer then gets no more credit until that destination has granted some. The same holds
  * for a message that names another destination than its producer's target.
+ *
+ * <p>A new anonymous producer always has credit, so a client could pass any limit with one producer per message. The confirmations
+ * therefore wait until the destination has granted the producer its first credit, and so should the reply to its close. A client that
+ * awaits neither is stopped by {@link #admit}.
  */
 @NullMarked
 public final class ProducerCredit {
@@ -45,15 +50,23 @@ public final class ProducerCredit {
     private @Nullable Allowance target;
 
     private final Map<Address, Allowance> allowances = new LinkedHashMap<>(2, 0.75f, true);
+    private final List<Runnable> afterOutcomes = new ArrayList<>(0);
     private @Nullable Allowance latest;
     private @Nullable Runnable started;
     private int arriving;
     private int overdrawn;
     private int firstMessages = 1;
+    private int withheldOutcomes;
+    private int withheldCommits;
     private boolean hasLostTarget;
     private boolean knowsOfLimit;
+    /** False for an anonymous producer that was promised its credit while the broker had no limits. */
+    private boolean needsAdmission = true;
+
+    private boolean mayWithhold = true;
     private boolean isClosed;
 
+    /** @param closed called at the close, and again whenever {@link #isWithholding} may have changed after it */
     ProducerCredit(
             BrokerChannel channel,
             SendQueue sends,
@@ -77,6 +90,7 @@ public final class ProducerCredit {
         var request = new CreditRequest(MAX_MESSAGES, 0, 0);
         channel.request((broker, id) -> broker.requestCredit(id, BrokerSession.ANY_DESTINATION, request), answer -> {
             noteLimit(answer);
+            needsAdmission = knowsOfLimit;
             if (answer instanceof Answer.Granted granted) firstMessages = granted.messages();
             done.run();
         });
@@ -102,10 +116,39 @@ public final class ProducerCredit {
     }
 
     /**
-     * Counts a message. Call it right before the send, and give that the returned callback.
-     *
-     * <p>A new anonymous producer always has credit, so a client could exceed any limit with one producer per message. The
-     * confirmation therefore waits until the destination has granted this producer its first credit.
+     * Decides whether a message may be sent. The first one to a destination is refused if too many like it have overfilled that, and
+     * the producer then waits for credit. A callback runs within the call, or reads are paused until it has run.
+     */
+    public void admit(Address to, Runnable admitted, Consumer<Answer.Refused> refused) {
+        if (!needsAdmission || (target != null && target.to.equals(to))) {
+            admitted.run();
+            return;
+        }
+        Allowance known = allowances.get(to);
+        if (known != null) {
+            if (known.refusal == null) admitted.run();
+            else refused.accept(known.refusal);
+            return;
+        }
+        channel.pauseReads();
+        sends.requestCredit(to, new CreditRequest(INITIAL_MESSAGES, 0, 0, true), true, answer -> {
+            if (answer instanceof Answer.Refused why && why.code() == ErrorCode.LIMIT_REACHED) {
+                Allowance allowance = allowanceFor(to);
+                allowance.refusal = why;
+                allowance.use();
+                refused.accept(why);
+            } else {
+                if (answer instanceof Answer.Granted granted && granted.messages() > 0)
+                    allowanceFor(to).answered(granted, 0);
+                admitted.run();
+                if (!isClosed) increased.run();
+            }
+            channel.resumeReads();
+        });
+    }
+
+    /**
+     * Counts an admitted message. Call it right before the send, and give that the returned callback.
      *
      * @param transaction its sends are confirmed at once, and the confirmation of its commit waits instead
      */
@@ -116,13 +159,54 @@ public final class ProducerCredit {
         allowance.use();
         if (!allowance.withholdsConfirmations()) return done;
         if (transaction != null) {
-            allowance.confirmations.add(transaction.withholdConfirmation());
+            Runnable confirmCommit = transaction.withholdConfirmation();
+            withheldCommits++;
+            allowance.confirmations.add(() -> {
+                withheldCommits--;
+                confirmCommit.run();
+                confirmed();
+            });
             return done;
         }
+        withheldOutcomes++;
         return answer -> {
-            if (!allowance.withholdsConfirmations() || answer instanceof Answer.Refused) done.accept(answer);
-            else allowance.confirmations.add(() -> done.accept(answer));
+            Runnable confirm = () -> {
+                withheldOutcomes--;
+                done.accept(answer);
+                confirmed();
+            };
+            if (!allowance.withholdsConfirmations() || answer instanceof Answer.Refused) confirm.run();
+            else allowance.confirmations.add(confirm);
         };
+    }
+
+    private void confirmed() {
+        if (withheldOutcomes == 0 || !mayWithhold) runAll(afterOutcomes);
+        if (isClosed) closed.accept(this);
+    }
+
+    private static void runAll(List<Runnable> tasks) {
+        List<Runnable> due = List.copyOf(tasks);
+        tasks.clear();
+        due.forEach(Runnable::run);
+    }
+
+    /** Runs a task, possibly at once, when the confirmation of no message outside a transaction is withheld. */
+    public void afterOutcomes(Runnable task) {
+        if (withheldOutcomes == 0 || !mayWithhold) task.run();
+        else afterOutcomes.add(task);
+    }
+
+    boolean isWithholding() {
+        return mayWithhold && withheldOutcomes + withheldCommits > 0;
+    }
+
+    /** Gives all withheld confirmations now, and withholds no more. */
+    public void stopWithholding() {
+        mayWithhold = false;
+        if (target != null) target.confirm();
+        List.copyOf(allowances.values()).forEach(Allowance::confirm);
+        confirmed();
     }
 
     /** Whether the producer's first target was deleted. The destination of its next message has taken that place. */
@@ -155,11 +239,10 @@ public final class ProducerCredit {
         return allowances.computeIfAbsent(to, Allowance::new);
     }
 
-    /** Stops asking, and confirms the messages whose confirmation was waiting. */
+    /** Stops asking for credit, except for the sake of withheld confirmations. */
     public void close() {
         isClosed = true;
         closed.accept(this);
-        List.copyOf(allowances.values()).forEach(Allowance::confirm);
     }
 
     /** The credit for one destination. */
@@ -169,6 +252,9 @@ public final class ProducerCredit {
 
         /** Negative while it is overdrawn. */
         int messages;
+
+        /** Why its messages are refused until the first credit. */
+        Answer.@Nullable Refused refusal;
 
         boolean isDeleted;
         private boolean hasBeenGranted;
@@ -184,7 +270,7 @@ public final class ProducerCredit {
         }
 
         boolean withholdsConfirmations() {
-            return !hasBeenGranted && !isDeleted && !isClosed;
+            return !hasBeenGranted && !isDeleted && mayWithhold;
         }
 
         void use() {
@@ -200,7 +286,7 @@ public final class ProducerCredit {
         }
 
         void ask() {
-            if (isClosed || isDeleted) return;
+            if (isDeleted || (isClosed && !isWithholding())) return;
             isAsking = true;
             long now = System.nanoTime();
             int unused = Math.max(0, messages);
@@ -243,6 +329,7 @@ public final class ProducerCredit {
             messages = (int) Math.max(0, Math.min(MAX_MESSAGES, (long) messages + granted));
             isWaiting = false;
             hasBeenGranted = true;
+            refusal = null;
             confirm();
         }
 
@@ -255,9 +342,7 @@ public final class ProducerCredit {
         }
 
         void confirm() {
-            List<Runnable> due = List.copyOf(confirmations);
-            confirmations.clear();
-            due.forEach(Runnable::run);
+            runAll(confirmations);
         }
     }
 }
