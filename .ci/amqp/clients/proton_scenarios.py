@@ -763,6 +763,38 @@ def transacted_acceptance_counts_at_commit(client, name, commits):
     expect(other.rest() if commits else other.take(1), [] if commits else ["tea"])
 
 
+def collect(client, inbox, size: int, commits: bool) -> tuple:
+    """Accepts a batch in a transaction. Returns the bodies and how the transaction has ended."""
+    transaction, bodies = Transaction(client), []
+    for _ in range(size):
+        bodies.append(inbox.hold().body)
+        transaction.work.accept(inbox.delivery)
+    return bodies, transaction.end(commits)
+
+
+@scenario()
+def transaction_collects_batch_of_one_group(client, name):
+    client.put(name, QUEUE, *range(6), group_id="g")
+    inbox = client.inbox(name)
+    expect([collect(client, inbox, 3, commits) for commits in (False, True, True)],
+           [([0, 1, 2], "aborted"), ([0, 1, 2], "committed"), ([3, 4, 5], "committed")])
+
+
+@scenario()
+def prefetched_message_of_group_after_rollback(client, name):
+    client.put(name, QUEUE, "a", "b", group_id="g")
+    inbox, transaction = client.inbox(name), Transaction(client)
+    inbox.link.flow(2)
+    inbox.hold()
+    transaction.work.accept(inbox.delivery)
+    client.wait(lambda: inbox.arrived, msg="the second message")
+    transaction.end(False)
+    result = differs("A group's prefetched message after a rollback", artemis="committed", larchmq="failed")
+    expect(collect(client, inbox, 1, True), (["b"], result))
+    left = ["a"] if result == "committed" else ["a", "b"]
+    expect(inbox.take(len(left)), left)
+
+
 @scenario()
 def commit_after_detach_includes_acceptance(client, name):
     client.put(name, QUEUE, "tea")

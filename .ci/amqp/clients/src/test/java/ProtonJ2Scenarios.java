@@ -132,6 +132,22 @@ final class ProtonJ2Scenarios {
         }
     }
 
+    public void transactionCollectsBatchOfOneGroup(String name) throws Exception {
+        try (Peer peer = new Peer(run.url)) {
+            Sender sender = peer.sender("queue", name);
+            for (int number = 0; number < 6; number++) Peer.send(sender, Message.create(number).groupId("g"));
+            Session session = peer.connection.openSession();
+            Receiver receiver = session.openReceiver(name);
+            for (List<Integer> batch : List.of(List.of(0, 1, 2), List.of(3, 4, 5))) {
+                session.beginTransaction();
+                Scenarios.expect(Peer.take(receiver, 3), batch);
+                session.commitTransaction();
+            }
+            receiver.close();
+            Scenarios.expect(peer.rest(name), List.of());
+        }
+    }
+
     public void transactionsOfTwoSessionsAreIndependent(String name) throws Exception {
         try (Peer peer = new Peer(run.url)) {
             peer.put("queue", name);

@@ -267,6 +267,14 @@ public final class SessionConsumers {
         cycle.schedule();
     }
 
+    public void continueGroup(int requestId, int consumerId, long sequence, int processed) {
+        Consumer consumer = find(consumerId);
+        boolean isOrdered =
+                consumer != null && !consumer.isClosed() && GroupClaims.extend(consumer, sequence, processed);
+        output.answered(requestId, isOrdered ? Answer.DONE : Answer.Fact.UNORDERED);
+        cycle.schedule();
+    }
+
     /** An application waits for a message. */
     public void applicationWaits(int consumerId) {
         Consumer consumer = find(consumerId);

@@ -10,8 +10,8 @@ import org.larchmq.broker.order.Line;
 import org.larchmq.broker.order.Place;
 
 /**
- * Moves group leases between the consumers of one transaction. Without this, a transaction that receives each message
- * through a new consumer would wait for its own commit. Shard thread only.
+ * Moves group leases between the consumers of one transaction, and extends those of a lending consumer. Without this, a transaction
+ * that wants the next message of a group would wait for its own commit. Shard thread only.
  */
 @NullMarked
 public final class GroupClaims {
@@ -33,6 +33,16 @@ public final class GroupClaims {
         forEachSeen(claimant, transfer); // it may take back what a sibling has claimed
         for (Consumer sibling : siblings) forEachSeen(sibling, transfer);
         feed.consumerReady();
+    }
+
+    /** See {@link org.larchmq.broker.session.BrokerSession#continueGroup}. Returns false if no order is kept for the delivery. */
+    public static boolean extend(Consumer holder, long sequence, int processed) {
+        HeldMessages held = holder.held();
+        if (!held.isHeld(sequence)) return false;
+        long place = Place.of(held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence));
+        if (!holder.feed().keyed().order().extend(place, holder, processed)) return false;
+        holder.feed().consumerReady();
+        return true;
     }
 
     private static void forEachSeen(Consumer consumer, LongConsumer visitor) {

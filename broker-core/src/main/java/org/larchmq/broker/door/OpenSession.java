@@ -359,6 +359,12 @@ public final class OpenSession implements BrokerSession {
     // ---- branches of distributed transactions
 
     @Override
+    public void continueGroup(int requestId, int consumerId, long sequence, int processed) {
+        begin();
+        consumers.continueGroup(requestId, consumerId, sequence, processed);
+    }
+
+    @Override
     public void claimGroups(int consumerId, List<Integer> siblings, BranchId branch) {
         begin();
         consumers.claimGroups(consumerId, siblings, branch == null ? null : branches.holdingsOf(client, branch));

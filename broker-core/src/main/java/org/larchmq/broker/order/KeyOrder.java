@@ -17,6 +17,7 @@ import java.util.function.Predicate;
  * held       one has failed, or belongs to a branch,       closed: nobody gets any, and followers come back
  *            or its consumer lends its messages
  * held       the last one is settled or comes back         free
+ * closed     its lending holder asks for the next one      held
  * closed     the last one is settled or comes back         free, or resting when a back-off has not passed
  * resting    the back-off has passed                       free
  * </pre>
@@ -205,6 +206,20 @@ public final class KeyOrder<C extends Taker> {
     public void transfer(long place, Predicate<C> yields, C taker, Line<C> line) {
         Key<C> key = held.get(place);
         if (key != null && !key.closed && key.holder != null && yields.test(key.holder)) lease(key, taker, line);
+    }
+
+    /**
+     * Lets a lending consumer have one more message of a held message's key, unless it holds more than so many of them. Returns
+     * false if the message has no key whose order is kept.
+     */
+    public boolean extend(long place, C taker, int maxHeld) {
+        Key<C> key = held.get(place);
+        if (key == null) return false;
+        if (taker.equals(key.holder) && key.held <= maxHeld) {
+            key.closed = false;
+            goOn(key);
+        }
+        return true;
     }
 
     /** Leases to a consumer those keys whose held messages all belong to the branch that it works for. */

@@ -29,7 +29,9 @@ public sealed interface Answer {
         /** The requeued message is not this consumer's next one, or it holds no message that could overtake it. */
         NOT_RECLAIMED,
         /** The requeued message needs a normal delivery, which the consumer's prefetched messages would overtake. */
-        RETURN_PREFETCH
+        RETURN_PREFETCH,
+        /** The delivery holds back no other message of its group. */
+        UNORDERED
     }
 
     /** Whether a destination exists. */

@@ -131,6 +131,14 @@ public interface BrokerSession {
      */
     void claimGroups(int consumerId, List<Integer> siblings, BranchId branch);
 
+    /**
+     * Lets a {@link ConsumerRequest.Handling#LENT} consumer have one more message of a delivery's group before that is settled. The
+     * client must return that message if an earlier one fails. Answers at once, possibly with {@link Answer.Fact#UNORDERED}.
+     *
+     * @param processed the group's unsettled deliveries that the application has processed. Nothing happens if the consumer holds more.
+     */
+    void continueGroup(int requestId, int consumerId, long sequence, int processed);
+
     /** Answers when everything that a consumer can have now was delivered; its credit may be taken back then. */
     void drain(int requestId, int consumerId, boolean takesCreditBack);
 

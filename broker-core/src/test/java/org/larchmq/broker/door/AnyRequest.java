@@ -90,6 +90,7 @@ final class AnyRequest {
         DRAIN,
         REVOKE_CREDIT,
         RECLAIM,
+        CONTINUE_GROUP,
         OPEN_BROWSER,
         BROWSE,
         UNSUBSCRIBE,
@@ -159,6 +160,7 @@ final class AnyRequest {
             case DRAIN -> session.drain(request(), small(), random.nextBoolean());
             case REVOKE_CREDIT -> session.revokeCredit(request(), small());
             case RECLAIM -> reclaim();
+            case CONTINUE_GROUP -> session.continueGroup(request(), small(), number(), small());
             case OPEN_BROWSER -> session.openBrowser(request(), small(), source());
             case BROWSE -> session.browse(request(), small(), (int) number(), (int) number());
             case UNSUBSCRIBE -> session.unsubscribe(request(), one(NAMES));

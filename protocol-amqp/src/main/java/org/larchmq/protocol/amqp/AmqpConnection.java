@@ -106,7 +106,6 @@ final class AmqpConnection {
                 new LinkedHashSet<>(),
                 new UnsettledLimit(),
                 new Undeliverables(),
-                new GroupWaitWarning(edge.route().client(), edge::schedule),
                 budget);
         channelMax = open.getChannelMax(); // so that each session can answer on the client's channel
         out.frame(

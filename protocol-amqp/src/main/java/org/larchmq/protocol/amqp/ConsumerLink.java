@@ -31,7 +31,7 @@ import org.larchmq.broker.session.ConsumerRequest.Handling;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ErrorCode;
-import org.larchmq.message.MessageLayout;
+import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.amqp.message.Addresses;
@@ -54,6 +54,9 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     /** The consumer gets more credit than this in steps. */
     private static final int CREDIT_STEP = 1 << 30;
 
+    final GroupBatches batches = new GroupBatches(this);
+
+    private final GroupId groupIds = new GroupId();
     private final SenderCredit credit = new SenderCredit();
     private final Set<Settlement> unsettled = new LinkedHashSet<>();
     private final Object token = new Object();
@@ -228,6 +231,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         // go-amqp drains by withdrawing its credit, and waits for the reply
         owesEcho |= flow.getEcho() || (flow.getDrain() && flow.getLinkCredit() == 0);
         applyCredit();
+        batches.advance();
     }
 
     /**
@@ -299,9 +303,16 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         return new MessageId(message.stored().producerId(), message.stored().sequence());
     }
 
-    /** The next message of a group waits for a transaction's end. */
-    void groupWaitsFor(AmqpTransaction transaction) {
-        context.groupWaits().groupWaits(requireNonNull(request).source().name(), transaction::isOpen);
+    @Override
+    public boolean postpones(MessageReader message) {
+        return !batches.isIdle() && batches.postpones(groupOf(message));
+    }
+
+    /** Returns the hash of a message's group, or 0 if the message does not hold back a group. */
+    private int groupOf(MessageReader message) {
+        return context.isQpidJms()
+                ? 0
+                : groupIds.hash(message.stored().buffer(), message.stored().at());
     }
 
     /** Keeps a message away from this link (specification 3.4.5). */
@@ -335,11 +346,8 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                         ByteBuffer.allocate(Long.BYTES).putLong(held.sequence()).array())
                 .setMessageFormat(0)
                 .setSettled(isPresettled());
-        boolean blocksGroup = !context.isQpidJms()
-                && MessageLayout.isKeyed(
-                        stored.stored().buffer(), stored.stored().at());
         Settlement settlement =
-                isPresettled() ? null : track(new Settlement(this, id, held, idOf(stored), blocksGroup), id);
+                isPresettled() ? null : track(new Settlement(this, id, held, idOf(stored), groupOf(stored)), id);
         if (acquirer != null && acquirer.isOpen() && !isBrowser()) {
             first.setState(new TransactionalState().setTxnId(acquirer.id()));
             if (settlement == null) acquirer.work().acknowledge(held);
@@ -380,6 +388,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         unsettled.add(settlement);
         context.unsettled().add(1);
         parent.sent().add(id, settlement);
+        batches.sent(settlement);
         return settlement;
     }
 

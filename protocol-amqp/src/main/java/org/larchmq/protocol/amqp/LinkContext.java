@@ -23,5 +23,4 @@ record LinkContext(
         Set<ConsumerLink> blocked,
         UnsettledLimit unsettled,
         Undeliverables undeliverables,
-        GroupWaitWarning groupWaits,
         EndpointBudget budget) {}

@@ -25,25 +25,46 @@ import org.larchmq.protocol.session.EdgeDelivery;
 /** Applies the receiver's outcome for one delivery (specification 3.4 and 4.4.2). */
 @NullMarked
 final class Settlement {
+    private static final String OVERTAKES =
+            "it has a prefetched message that would overtake rolled-back messages of its group. That message comes"
+                    + " again after them; repeat the transaction, or release prefetched messages after a rollback";
+
     private final ConsumerLink link;
     private final long id;
     private final EdgeDelivery held;
     private final MessageId message;
-    private final boolean blocksGroup;
+    private final int group;
     /** The receiver's first outcome outside a transaction. */
     private @Nullable Outcome outcome;
 
     private @Nullable Binary lastTransactionId;
-    private boolean isInTransaction;
+    /** The transaction that has the outcome, until its end is known. */
+    private @Nullable AmqpTransaction enlistedIn;
+
+    private boolean isUndecided = true;
+    private boolean isTakenBack;
     private boolean isRemotelySettled;
     private boolean isForgotten;
 
-    Settlement(ConsumerLink link, long id, EdgeDelivery held, MessageId message, boolean blocksGroup) {
+    /** @param group the hash of the group that waits for this delivery; 0 for none */
+    Settlement(ConsumerLink link, long id, EdgeDelivery held, MessageId message, int group) {
         this.link = link;
         this.id = id;
         this.held = held;
         this.message = message;
-        this.blocksGroup = blocksGroup;
+        this.group = group;
+    }
+
+    int group() {
+        return group;
+    }
+
+    EdgeDelivery delivery() {
+        return held;
+    }
+
+    boolean isAcceptedInOpenTransaction() {
+        return enlistedIn != null && enlistedIn.isOpen() && !held.isHeld();
     }
 
     /** The receiver has changed the delivery's state, or settled it. */
@@ -57,9 +78,18 @@ final class Settlement {
                 && transactional.getOutcome() != null
                 && !Objects.equals(transactional.getTxnId(), lastTransactionId)) {
             enlist(transactional);
-        } else if (!isInTransaction) {
+        } else if (enlistedIn == null) {
             applyOutsideTransaction();
+            if (!held.isHeld()) link.batches.finished(this);
         }
+        recount();
+        link.batches.advance();
+    }
+
+    private void recount() {
+        boolean awaitsOutcome = !isForgotten && enlistedIn == null && outcome == null;
+        if (awaitsOutcome != isUndecided) link.batches.countUndecided(awaitsOutcome ? 1 : -1);
+        isUndecided = awaitsOutcome;
     }
 
     private void applyOutsideTransaction() {
@@ -70,6 +100,7 @@ final class Settlement {
             // the receiver waits for the broker to settle first, which confirms that the outcome is durable
             if (isForgotten) return;
             if (isFirst) link.session.sync(done -> settle(given));
+            else if (isTakenBack) settle(Released.getInstance());
             else if (link.isBrowser()) settle(given);
         } else if (isRemotelySettled) {
             apply(link.defaultOutcome());
@@ -85,35 +116,63 @@ final class Settlement {
             return;
         }
         if (link.isBrowser()) return;
-        if (isInTransaction || !held.isHeld()) {
+        if (enlistedIn != null || !(held.isHeld() || isTakenBack)) {
             transaction.fail("one of its deliveries already has an outcome, or is part of another transaction");
             return;
         }
-        isInTransaction = true;
+        enlistedIn = transaction;
         lastTransactionId = state.getTxnId();
         Outcome wanted = state.getOutcome();
         held.keepOnClose(true);
-        if (blocksGroup) link.groupWaitsFor(transaction);
-        if (wanted instanceof Accepted) transaction.work().acknowledge(held);
-        transaction.onCompletion(isCommitted -> {
-            isInTransaction = false;
-            held.keepOnClose(false);
-            if (isCommitted) {
-                apply(wanted);
-                settle(wanted);
-                return;
-            }
+        boolean overtakes = isTakenBack && (wanted instanceof Accepted || wanted instanceof Rejected);
+        link.batches.enlisted(transaction, overtakes);
+        if (overtakes) {
+            transaction.fail(OVERTAKES);
+        } else if (wanted instanceof Accepted) {
+            transaction.work().acknowledge(held);
+            link.batches.accepted(this);
+        }
+        transaction.onCompletion(isCommitted -> completed(wanted, isCommitted));
+    }
+
+    private void completed(Outcome wanted, boolean isCommitted) {
+        enlistedIn = null;
+        held.keepOnClose(false);
+        if (isTakenBack) {
+            settle(Released.getInstance());
+        } else if (isCommitted) {
+            apply(wanted);
+            settle(wanted);
+            link.batches.finished(this);
+        } else {
             applyOutsideTransaction();
-            if (!link.isEnded()) return;
-            held.fail(OnReturn.NOTHING_SAID);
-            revoke();
-        });
+            if (link.isEnded()) {
+                held.fail(OnReturn.NOTHING_SAID);
+                revoke();
+            }
+            link.batches.rolledBack(this);
+        }
+        recount();
+        link.batches.advance();
+    }
+
+    /**
+     * Requeues the message behind an earlier one of its group that was rolled back. The receiver is not told, because a client sends
+     * no outcome for a delivery that the broker has settled, and would then commit its work on the message unnoticed.
+     */
+    void takeBack() {
+        if (enlistedIn != null) {
+            enlistedIn.fail(OVERTAKES);
+        } else if (held.isHeld()) {
+            isTakenBack = true;
+            held.releaseFlagged();
+        }
     }
 
     /** A rollback of the transaction takes the message away from the receiver (specification 4.4.4.3). */
     void acquiredBy(AmqpTransaction transaction) {
         transaction.onRollback(() -> {
-            if (isForgotten || isInTransaction) return;
+            if (isForgotten || enlistedIn != null) return;
             held.release();
             link.parent.sent().revoked(id);
             settle(Released.getInstance());
@@ -169,7 +228,7 @@ final class Settlement {
 
     /** The message is requeued, unless a transaction has its outcome. */
     void linkEnded() {
-        if (!isInTransaction && outcome == null) revoke();
+        if (enlistedIn == null && outcome == null) revoke();
     }
 
     private void revoke() {
@@ -181,5 +240,6 @@ final class Settlement {
     void forget() {
         if (!isForgotten) link.untrack(this, id);
         isForgotten = true;
+        recount();
     }
 }

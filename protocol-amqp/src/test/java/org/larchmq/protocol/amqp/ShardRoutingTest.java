@@ -394,6 +394,23 @@ class ShardRoutingTest {
         ShardedCluster.get(sending);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"far.batch", "keyed.batch"})
+    @Tag("slow")
+    void aTransactionCollectsSeveralMessagesOfEachGroupFromOtherShards(String name) throws Exception {
+        set(name, "redelivery.maxDeliveries", "100");
+        JMSContext context = qpid("main", "");
+        send(context, context.createQueue(name), 0, 6 * GROUPS);
+        try (RawClient client = new RawClient(port("b")).open()) {
+            var receiver = new BatchReceiver(client, name, 2, true);
+            receiver.collect(2 * GROUPS, false);
+            for (int round = 0; round < 8 && receiver.committed.size() < 6 * GROUPS; round++)
+                receiver.collect(2 * GROUPS, true);
+
+            assertOnceAndInGroupOrder(receiver.committed, 0, 6 * GROUPS);
+        }
+    }
+
     @Test
     void aMessageOfAnotherShardThatIsReleasedRepeatedlyLetsTheNextOnePass() throws Exception {
         JMSContext context = qpid("b", PULL);

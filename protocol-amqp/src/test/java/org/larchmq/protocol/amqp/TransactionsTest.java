@@ -17,6 +17,7 @@ import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.messaging.Released;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transactions.Declare;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.ShardedCluster;
 
 /** Transactions frame by frame (specification, part 4): a commit applies all of its work, or fails. */
 class TransactionsTest extends FrameClient {
@@ -185,5 +187,102 @@ class TransactionsTest extends FrameClient {
         assertThat(linkError()).isEqualTo("amqp:transaction:unknown-id");
         client.send(client.transfer(COORDINATOR).setSettled(true), encode(new AmqpValue<>(new Declare())));
         assertThat(linkError()).isEqualTo("amqp:illegal-state");
+    }
+
+    // ---- message groups
+
+    /** Enqueues messages of one group, and attaches a link with plenty of credit. */
+    private void consumeGroup(String... texts) throws IOException {
+        for (String text : texts)
+            jms.createProducer().setProperty("JMSXGroupID", "g").send(jms.createQueue(name), text);
+        client.send(receiver(0, name));
+        client.send(client.flow(0, 0, 100));
+    }
+
+    private long accept(long id, boolean settles) throws IOException {
+        client.send(outcome(id, inTransaction(Accepted.getInstance())).setSettled(settles));
+        return id;
+    }
+
+    private void end(boolean commit) throws IOException {
+        // the next transaction is declared first, because deliveries may follow the discharge at once
+        Binary ending = transaction;
+        declare();
+        client.send(
+                client.transfer(COORDINATOR),
+                encode(new AmqpValue<>(new Discharge().setTxnId(ending).setFail(!commit))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBatchOfOneGroupIsFilledAndComesAgainInOrder(boolean settles) throws Exception {
+        consumeGroup("a", "b", "c", "d");
+        List<Long> first = List.of(accept(receive("a", 0), settles), accept(receive("b", 0), settles));
+        long prefetched = receive("c", 0);
+        client.send(outcome(prefetched, Released.getInstance()));
+        prefetched = receive("c", 0);
+        end(false);
+        result();
+        if (!settles) for (long id : first) client.send(outcome(id, Released.getInstance()));
+        client.send(outcome(prefetched, Released.getInstance()));
+
+        accept(receive("a", 1), true);
+        accept(receive("b", 1), true);
+        end(true); // a transaction of the same size has not been sent the next message
+        client.send(outcome(receive("c", 1), Accepted.getInstance()));
+        receive("d", 0);
+        assertThat(leftAfterClose()).containsExactly("d");
+    }
+
+    @Test
+    void aPrefetchedMessageCannotBeCommittedAheadOfItsGroup() throws Exception {
+        consumeGroup("a", "b", "c");
+        accept(receive("a", 0), true);
+        long prefetched = receive("b", 0);
+        end(false);
+        long again = receive("a", 1);
+        accept(prefetched, true);
+        assertThat(((Rejected) discharge(true)).getError().getDescription()).contains("overtake");
+
+        declare();
+        accept(again, true);
+        end(true);
+        receive("b", 1);
+        assertThat(leftAfterClose()).containsExactly("b", "c");
+    }
+
+    @Test
+    void aGroupThatWasContinuedStopsAgainAtARollback() throws Exception {
+        consumeGroup("a", "b");
+        accept(receive("a", 0), false);
+        accept(receive("b", 0), false);
+        discharge(false);
+        jms.createProducer().setProperty("JMSXGroupID", "g").send(jms.createQueue(name), "c");
+        enqueue("other");
+        receive("other", 0);
+        for (long id = 0; id < 2; id++) client.send(outcome(id, Released.getInstance()));
+
+        for (String text : List.of("a", "b")) client.send(outcome(receive(text, 1), Accepted.getInstance()));
+        receive("c", 0);
+    }
+
+    @Test
+    void aRollbackTakesNothingBackFromADestinationWithoutOrdering() throws Exception {
+        ShardedCluster.get(administrator().submit(admin -> admin.changes().set("queue://" + name, "ordering", "none")));
+        consumeGroup("a", "b");
+        long[] ids = {receive("a", 0), receive("b", 0)};
+        for (long id : ids) accept(id, true);
+        assertThat(discharge(true)).isEqualTo(Accepted.getInstance());
+        declare();
+        jms.createProducer().setProperty("JMSXGroupID", "g").send(jms.createQueue(name), "c");
+        accept(receive("c", 0), true);
+        jms.createProducer().setProperty("JMSXGroupID", "g").send(jms.createQueue(name), "d");
+        long prefetched = receive("d", 0);
+        end(false);
+        receive("c", 1);
+        accept(prefetched, true);
+
+        assertThat(discharge(true)).isEqualTo(Accepted.getInstance());
+        assertThat(leftAfterClose()).containsExactly("c");
     }
 }

@@ -54,6 +54,7 @@ public final class ProxiedCalls {
             case CLOSE_CONSUMER -> session.closeConsumer(in.getInt(), in.getInt(), in.getLong());
             case CREDIT -> session.credit(in.getInt(), in.getInt(), in.getInt());
             case APPLICATION_WAITS -> session.applicationWaits(in.getInt());
+            case CONTINUE_GROUP -> session.continueGroup(in.getInt(), in.getInt(), in.getLong(), in.getInt());
             case DRAIN -> session.drain(in.getInt(), in.getInt(), flag(in));
             case OPEN_BROWSER -> session.openBrowser(in.getInt(), in.getInt(), source(in));
             case BROWSE -> session.browse(in.getInt(), in.getInt(), in.getInt(), in.getInt());

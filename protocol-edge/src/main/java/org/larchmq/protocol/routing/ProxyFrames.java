@@ -16,8 +16,8 @@ public final class ProxyFrames {
     public static final long MAGIC = 0x4C4D5150524F58_01L;
 
     /**
-     * Ends WELCOME; release 0.3 omits it. From 1, a shard knows REQUEST_CREDIT, the flag for credit at the end of HELLO, and {@link
-     * org.larchmq.broker.session.BrokerSession.GivenBack#RELEASED}.
+     * Ends WELCOME; release 0.3 omits it. From 1, a shard knows REQUEST_CREDIT, CONTINUE_GROUP, the flag for credit at the end of
+     * HELLO, and {@link org.larchmq.broker.session.BrokerSession.GivenBack#RELEASED}.
      */
     public static final int REVISION = 1;
 
@@ -69,7 +69,8 @@ public final class ProxyFrames {
         HALF,
         RESCHEDULE,
         LEAVE,
-        REQUEST_CREDIT
+        REQUEST_CREDIT,
+        CONTINUE_GROUP
     }
 
     /** From the shard. The ordinals are the frame types: add at the end. */

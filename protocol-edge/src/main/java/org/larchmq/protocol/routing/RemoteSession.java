@@ -158,6 +158,17 @@ final class RemoteSession extends PartialSession {
         connection.begin(Call.APPLICATION_WAITS).putInt(consumerId);
     }
 
+    /** On a shard of release 0.3, the group waits until the delivery is settled. */
+    @Override
+    public void continueGroup(int requestId, int consumerId, long sequence, int processed) {
+        if (connection.revision() == 0) {
+            output.answered(requestId, Answer.Fact.UNORDERED);
+            return;
+        }
+        ByteWriter out = connection.begin(Call.CONTINUE_GROUP).putInt(requestId);
+        out.putInt(consumerId).putLong(sequence).putInt(processed);
+    }
+
     @Override
     public void drain(int requestId, int consumerId, boolean takesCreditBack) {
         put(connection.begin(Call.DRAIN).putInt(requestId).putInt(consumerId), takesCreditBack);

@@ -191,6 +191,15 @@ public final class RoutingSession extends PartialSession {
     }
 
     @Override
+    public void continueGroup(int requestId, int consumerId, long sequence, int processed) {
+        Map<ShardLink, Deliveries> origin = consumers.split(one(consumerId, sequence)).byShard;
+        if (origin.isEmpty()) host.answered(requestId, Answer.Fact.UNORDERED);
+        origin.forEach((link, own) -> link.request(
+                (broker, id) -> broker.continueGroup(id, own.consumerId(0), own.from(0), processed),
+                answerTo(requestId)));
+    }
+
+    @Override
     public void drain(int requestId, int consumerId, boolean takesCreditBack) {
         RoutedConsumer consumer = consumers.find(consumerId);
         if (consumer == null) host.answered(requestId, Answer.DONE);

@@ -54,6 +54,11 @@ public final class EdgeConsumer {
             return false;
         }
 
+        /** True requeues the message at once, without using credit. For a follower of {@link EdgeDelivery#continueGroup}. */
+        default boolean postpones(MessageReader message) {
+            return false;
+        }
+
         /** Whether a large body may come in parts; see {@link DeliveryBody#isStreamed}. */
         default boolean canStream(MessageReader message) {
             return false;
@@ -184,10 +189,12 @@ public final class EdgeConsumer {
     /** Returns false while the body is being loaded. */
     private boolean deliverNext() {
         Queued next = queue.getFirst();
-        if (listener.declines(next.message)) {
+        boolean isPostponed = listener.postpones(next.message);
+        if (isPostponed || listener.declines(next.message)) {
             takeFirst();
             next.body.close();
-            setAside(next.delivery);
+            if (isPostponed) next.delivery.release();
+            else setAside(next.delivery);
             return true;
         }
         try {

@@ -3,7 +3,9 @@ package org.larchmq.protocol.session;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.OnReturn;
@@ -75,6 +77,16 @@ public final class EdgeDelivery {
     /** Like {@link #release()}, when the application may have turned the message down. Repeated often, this delays it. */
     public void releasePaced() {
         release(GivenBack.RELEASED);
+    }
+
+    /** Like {@link #release()}, when the application may have seen the message: it is flagged as redelivered. */
+    public void releaseFlagged() {
+        release(GivenBack.MAYBE_SEEN);
+    }
+
+    /** See {@link org.larchmq.broker.session.BrokerSession#continueGroup}. */
+    public void continueGroup(int processed, Consumer<Answer> done) {
+        channel.request((broker, id) -> broker.continueGroup(id, consumer.id(), sequence, processed), done);
     }
 
     private void release(GivenBack how) {

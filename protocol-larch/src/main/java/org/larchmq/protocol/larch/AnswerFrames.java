@@ -59,7 +59,7 @@ final class AnswerFrames {
 
     private static long valueOf(Answer.Fact fact) {
         return switch (fact) {
-            case DONE -> 0;
+            case DONE, UNORDERED -> 0;
             case END_OF_QUEUE -> 1;
             case TRACKING_ADVISED -> Frames.CreateConsumer.TRACKING_ADVISED;
             case READ_ONLY -> XaFrames.READ_ONLY;
