@@ -659,6 +659,22 @@ def message_that_is_released_again_and_again(client, name):
     expect("tea" in seen, differs("Repeated releases", artemis=False, larchmq=True))
 
 
+@scenario()
+def batch_that_each_new_link_releases(client, name):
+    client.put(name, QUEUE, "poison", "poison", "tea", "tea")
+    seen = []
+    while len(seen) < 30 and "tea" not in seen:
+        inbox = client.inbox(name)
+        inbox.link.flow(2)
+        client.wait(lambda: len(inbox.arrived) == 2, msg="the batch")
+        for _ in range(2):
+            seen.append(inbox.hold().body)
+            inbox.finish(Delivery.RELEASED)
+        client.sender(name).close()  # a round trip, so that the outcomes precede the detach
+        inbox.receiver.close()
+    expect("tea" in seen, differs("Repeated releases", artemis=False, larchmq=True))
+
+
 @scenario("link", "connection")
 def unsettled_message_returns_after_close(client, name, what):
     client.put(name, QUEUE, "tea")

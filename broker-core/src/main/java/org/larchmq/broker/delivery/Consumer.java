@@ -45,6 +45,7 @@ public final class Consumer implements Taker {
     private long lastHanded;
     private boolean hasReclaimed;
     private long loneRelease = ReleasePacing.NO_RELEASE;
+    private long leadingReleases;
     private final List<Runnable> afterRecall = new ArrayList<>(0);
 
     /**
@@ -175,6 +176,13 @@ public final class Consumer implements Taker {
 
     void loneRelease(long place) {
         loneRelease = place;
+    }
+
+    /** Notes a release. Returns whether it has released every delivery up to this one. */
+    boolean countLeadingRelease(long sequence) {
+        if (sequence != leadingReleases + 1) return false;
+        leadingReleases++;
+        return true;
     }
 
     void leavesThrough(LeavingConsumers line) {

@@ -20,8 +20,10 @@ import org.slf4j.LoggerFactory;
  * <p>Clients also release what they have only prefetched, and that must keep its place however often it happens. A release therefore
  * counts only on evidence that an application has turned the message down:
  * <ul>
- *   <li>the same consumer releases the message again, or
- *   <li>it is the consumer's first delivery, and the only one that it releases.
+ *   <li>the same consumer releases the message again,
+ *   <li>it is the consumer's first delivery, and the only one that it releases, or
+ *   <li>consumers release it in quick succession, and none of them has kept a delivery before it. A consumer that returns its
+ *       prefetch has either kept the first messages, or is an occasional poll.
  * </ul>
  */
 @NullMarked
@@ -35,6 +37,12 @@ public final class ReleasePacing {
     private static final long MAX_DELAY_MILLIS = 10_000;
     private static final int MAX_COUNTS = 1 << 16;
 
+    /** A streak ends if the message is not released again within this time, plus twice its delay. */
+    private static final long STREAK_MILLIS = 1_000;
+
+    /** The releases of a message in quick succession, by any consumers. */
+    private record Streak(int releases, long endsAtMillis) {}
+
     /** @param owner the identity of a feed, for the message's count; or of a consumer that has released the message */
     private record Key(Object owner, long place) {}
 
@@ -44,6 +52,8 @@ public final class ReleasePacing {
 
     /** The least recently used entries are dropped, which is also how those of settled messages go. */
     private final Map<Key, Integer> counts = new LinkedHashMap<>(16, 0.75f, true);
+
+    private final Map<Key, Streak> streaks = new LinkedHashMap<>(16, 0.75f, true);
 
     public ReleasePacing(Dispatcher dispatcher, Redeliveries redeliveries) {
         this.dispatcher = dispatcher;
@@ -61,17 +71,32 @@ public final class ReleasePacing {
             if (!held.isHeld(at)) continue;
             long place = Place.of(held.priority(at), held.queueOffset(at), held.inMemory(at));
             int earlier = countRelease(consumer, at, place);
+            if (consumer.countLeadingRelease(at)) earlier = Math.max(earlier, extendStreak(consumer, place));
             long readyAtMillis = 0;
             if (earlier >= IMMEDIATE_RELEASES && !isSettled(consumer, place)) {
-                int doublings = Math.min(earlier - IMMEDIATE_RELEASES, 16);
-                readyAtMillis =
-                        dispatcher.monotonicMillis() + Math.min(MAX_DELAY_MILLIS, FIRST_DELAY_MILLIS << doublings);
+                readyAtMillis = dispatcher.monotonicMillis() + delayMillis(earlier);
                 warn(consumer, place, earlier + 1);
             }
             redeliveries.letGo(consumer, at, readyAtMillis);
             released++;
         }
         return released;
+    }
+
+    private static long delayMillis(int earlierReleases) {
+        if (earlierReleases < IMMEDIATE_RELEASES) return 0;
+        return Math.min(MAX_DELAY_MILLIS, FIRST_DELAY_MILLIS << Math.min(earlierReleases - IMMEDIATE_RELEASES, 16));
+    }
+
+    /** Returns the length of the message's streak before this release. */
+    private int extendStreak(Consumer consumer, long place) {
+        Key message = new Key(consumer.feed().identity(), place);
+        long now = dispatcher.monotonicMillis();
+        Streak streak = streaks.get(message);
+        int earlier = streak == null || now > streak.endsAtMillis ? 0 : streak.releases;
+        streaks.put(message, new Streak(earlier + 1, now + STREAK_MILLIS + 2 * delayMillis(earlier)));
+        trim(streaks);
+        return earlier;
     }
 
     /** A held message can be settled by a purge or a seek, and its log entry deleted. */
@@ -98,9 +123,13 @@ public final class ReleasePacing {
     private int add(Key key, int amount) {
         int sum = counts.merge(key, amount, Integer::sum);
         if (sum <= 0) counts.remove(key);
-        else if (counts.size() > MAX_COUNTS)
-            counts.remove(counts.keySet().iterator().next());
+        else trim(counts);
         return sum;
+    }
+
+    private static void trim(Map<Key, ?> entries) {
+        if (entries.size() > MAX_COUNTS)
+            entries.remove(entries.keySet().iterator().next());
     }
 
     private void warn(Consumer consumer, long place, int releases) {

@@ -122,6 +122,33 @@ class ReleasePacingTest {
         assertThat(received).containsExactly(1L, 1L, 1L, 2L);
     }
 
+    @Test
+    void aBatchThatEachNewConsumerTurnsDownIsDelayed() {
+        send("", "", "", "");
+        for (int round = 0; round < 10; round++) takeBatch(2, number -> number <= 2);
+        assertThat(received).containsExactly(1L, 2L, 1L, 2L, 1L, 2L, 3L, 4L);
+
+        received.clear();
+        for (int millis = 0; millis < 3_200; millis += 50) {
+            broker.advance(50);
+            takeBatch(2, number -> true);
+        }
+        assertThat(received).as("after 100, 200, 400, 800 and 1600 ms").hasSizeBetween(8, 10);
+        assertThat(log.lines()).singleElement().asString().contains("LMQ221");
+    }
+
+    private void takeBatch(int size, Predicate<Long> isReleased) {
+        SimulatedClient client = consumer("", size);
+        client.drain(1, true);
+        broker.run();
+        for (Delivery delivery : client.deliveries) {
+            received.add(delivery.messageSequence());
+            settle(client, delivery, isReleased.test(delivery.messageSequence()));
+        }
+        client.disconnect();
+    }
+
+    /** Consumers that take nothing at all are not spinning if they come at intervals. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shortLivedConsumersThatReleaseTheirPrefetchKeepTheOrder(boolean takesOne) {
@@ -136,6 +163,7 @@ class ReleasePacingTest {
                     .isSorted();
             for (Delivery delivery : client.deliveries) settle(client, delivery, !takesOne || delivery.sequence() > 1);
             client.disconnect();
+            if (!takesOne) broker.advance(1_100);
         }
 
         assertThat(log.lines()).isEmpty();

@@ -71,6 +71,8 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     private long lastDeliveryId = -1;
     /** While the link is drained, the deliveries up to this one are its prefetch. */
     private long lastPrefetchedId;
+    /** The last delivery before the link's first release. Later ones may be repetitions. */
+    private long lastIdBeforeRelease = Long.MAX_VALUE;
 
     /** @param settlement null if the delivery is sent settled */
     private record Delivery(
@@ -235,12 +237,14 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     }
 
     /**
-     * Whether a release of a delivery only empties the client's buffer, which is never paced. Qpid JMS does that at each rollback,
-     * without a drain if its buffer is full; in a transaction it releases nothing else.
+     * Notes a release, and returns whether it only empties the client's buffer, which is never paced. Qpid JMS does that at each
+     * rollback, without a drain if its buffer is full; in a transaction it releases nothing else. Other clients also stop a link
+     * before they turn down its only batch, so the broker judges their first releases.
      */
     boolean isPrefetchRelease(long deliveryId) {
-        return (credit.isDrainRequested() && deliveryId <= lastPrefetchedId)
-                || (context.isQpidJms() && parent.isTransacted());
+        lastIdBeforeRelease = Math.min(lastIdBeforeRelease, lastDeliveryId);
+        boolean isStopped = credit.isDrainRequested() && deliveryId <= lastPrefetchedId;
+        return context.isQpidJms() ? isStopped || parent.isTransacted() : isStopped && deliveryId > lastIdBeforeRelease;
     }
 
     /** A flow follows a message's last transfer, so that it tells the client that the link is quiet (specification 2.6.10). */

@@ -3,6 +3,10 @@ package org.larchmq.protocol.amqp;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -10,14 +14,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Modified;
 import org.apache.qpid.protonj2.types.messaging.Released;
+import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.protocol.edge.Refusals;
+import org.slf4j.LoggerFactory;
 
 /** A message that is released again and again is paced, and released prefetch keeps its place. */
 class ReleasedMessagesTest extends AmqpBroker {
@@ -101,6 +110,51 @@ class ReleasedMessagesTest extends AmqpBroker {
             for (Transfer each : prefetched)
                 client.send(RawClient.outcome(each.getDeliveryId(), Released.getInstance()));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBatchThatEachNewLinkReleasesLetsTheNextMessagesPass(boolean stopsFirst) throws IOException {
+        fill(4);
+        RawClient client = closeLater(new RawClient(port()).open());
+        int links = 0;
+        do {
+            links++;
+            client.send(RawClient.receiver(0, name));
+            client.send(client.flow(0, 0, 2));
+            List<Transfer> batch = List.of(client.expect(Transfer.class), client.expect(Transfer.class));
+            if (numberOf(client) == '3') break;
+            if (stopsFirst) client.send(client.flow(0, 2, 0).setDrain(true));
+            for (Transfer each : batch) client.send(RawClient.outcome(each.getDeliveryId(), Released.getInstance()));
+            client.send(new Detach().setHandle(0).setClosed(true));
+            client.expect(Detach.class);
+        } while (links < 20);
+
+        assertThat(links).isBetween(4, 19);
+    }
+
+    @Test
+    void annotationsOfAModifiedOutcomeAreReportedAsNotApplied() throws IOException {
+        fill(1);
+        Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        closeLater(() -> {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        });
+        RawClient client = closeLater(new RawClient(port()).open());
+        client.send(RawClient.receiver(0, name));
+        client.send(client.flow(0, 0, 2));
+        var outcome = new Modified().setDeliveryFailed(true);
+        outcome.setMessageAnnotations(Map.of(Symbol.valueOf("x-opt-reason"), "busy"));
+        client.send(RawClient.outcome(client.expect(Transfer.class).getDeliveryId(), outcome));
+
+        client.expect(Transfer.class);
+        assertThat(new String(client.payload, StandardCharsets.ISO_8859_1)).doesNotContain("x-opt-reason");
+        assertThat(log.list).singleElement().asString().contains("LMQ213", "not applied", "send a changed copy");
     }
 
     @Test
