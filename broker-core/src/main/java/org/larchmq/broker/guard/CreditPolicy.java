@@ -27,8 +27,14 @@ import org.slf4j.LoggerFactory;
 final class CreditPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(CreditPolicy.class);
 
-    /** A full disk cannot keep the promise, so a producer holds at most this, halved for each step of disk pressure. */
+    /** A full disk can keep the promise only for a few messages, so a producer holds at most this, halved for each step of disk pressure. */
     private static final int CREDIT_ON_FILLING_DISK = 64;
+
+    /** A producer's credit is at most this fraction of the free disk space, which it shares with all others. */
+    private static final int DISK_PART = 16;
+
+    /** The disk space for each credit of a producer whose message size is unknown. */
+    private static final int UNKNOWN_MESSAGE_BYTES = 256 << 10;
 
     /** Even an idle producer may hold this fraction of its share. */
     private static final int NEGLIGIBLE_PART = 64;
@@ -62,7 +68,8 @@ final class CreditPolicy {
                         request,
                         "disk",
                         () -> "the disk is at its high-water mark. Remedy: consume messages or free disk space");
-            if (log.spacePressure() > 0) most = (CREDIT_ON_FILLING_DISK >> log.spacePressure()) - request.unused();
+            long fitting = fittingOnDisk(producer.messageBytes);
+            if (fitting < CreditRequest.MAX_MESSAGES) most = fitting - request.unused();
         }
         Account account = producer.account;
         if (account.hasRate()) {
@@ -97,14 +104,24 @@ final class CreditPolicy {
         return new Granted(granted);
     }
 
+    /** @param messageBytes 0 if unknown */
+    private long fittingOnDisk(long messageBytes) {
+        long freeBytes = Math.max(0, log.usableBytes() - log.reservedBytes());
+        long fitting = freeBytes / (messageBytes == 0 ? UNKNOWN_MESSAGE_BYTES : DISK_PART * messageBytes);
+        int pressure = log.spacePressure(); // also that of other replicas
+        return pressure == 0 ? fitting : Math.min(fitting, CREDIT_ON_FILLING_DISK >> pressure);
+    }
+
     /**
      * Grants what even the smallest destination can take without much excess. It should be more than one message, because
      * SmallRye never has more messages in flight than its first credit.
      */
     Granted grantForAnyDestination(Account account, Backlogs backlogs) {
         if (account.hasRate() || log.spacePressure() > 0) return new Granted(1);
-        if (!backlogs.hasLimits()) return Granted.UNLIMITED;
-        return new Granted((int) Math.max(1, Math.min(MAX_FIRST_CREDIT, backlogs.leastCapacity() / TOLERATED_PART)));
+        long most = fittingOnDisk(0);
+        if (backlogs.hasLimits()) most = Math.min(most, backlogs.leastCapacity() / TOLERATED_PART);
+        else if (most >= CreditRequest.MAX_MESSAGES) return Granted.UNLIMITED;
+        return new Granted((int) Math.max(1, Math.min(MAX_FIRST_CREDIT, most)));
     }
 
     private Answer refuse(Producer producer, Backlog backlog) {

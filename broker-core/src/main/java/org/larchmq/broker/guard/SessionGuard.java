@@ -301,6 +301,7 @@ public final class SessionGuard {
         /** Applies the permissions and limits to a message. Returns why it is refused; null when it is taken. */
         public Answer.Refused admit(MessageRef message) {
             renewIfOutdated();
+            if (client.usesCredit()) recentBytes = Math.max(Backlog.sizeOf(message), recentBytes - recentBytes / 8);
             return isFree ? null : check(message);
         }
 
@@ -336,7 +337,6 @@ public final class SessionGuard {
             if (mostSessions > 0 && !room.sendingSessions.admits(client.caller(), message.producerId(), mostSessions))
                 return atLimit(UserLimit.SESSIONS);
             if (client.usesCredit()) {
-                recentBytes = Math.max(Backlog.sizeOf(message), recentBytes - recentBytes / 8);
                 for (int i = 0; i < backlogs.size(); i++) backlogs.get(i).admitCredited(message);
                 charge(1, message.size());
                 return null;

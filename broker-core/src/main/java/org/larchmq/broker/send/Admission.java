@@ -10,6 +10,7 @@ import org.larchmq.broker.policy.DefaultExpiration;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -190,6 +191,13 @@ public final class Admission {
     /** Whether the log takes another message: false while the disk is at its high-water mark. */
     public boolean hasRoom() {
         return log.acceptsMessages();
+    }
+
+    /** Like {@link #hasRoom()}. A message that was sent within credit may also use the first quarter of the reserved space. */
+    public boolean hasRoom(Client sender) {
+        if (hasRoom()) return true;
+        long missingBytes = log.reservedBytes() - log.usableBytes();
+        return sender.usesCredit() && missingBytes > 0 && missingBytes <= log.reservedBytes() / 4;
     }
 
     /** Largest encoded message that is taken, whole or in parts. */

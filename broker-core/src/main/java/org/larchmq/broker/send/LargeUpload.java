@@ -2,6 +2,7 @@ package org.larchmq.broker.send;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.MessageEntry.LargePart;
@@ -20,6 +21,7 @@ import org.larchmq.store.log.CommitLog;
  */
 public final class LargeUpload {
     private final CommitLog log;
+    private final BooleanSupplier hasRoom;
     private final Journal journal;
     private final LogPins pins;
     private long[] physicalOffset = new long[4];
@@ -32,6 +34,11 @@ public final class LargeUpload {
     private long touchedNanos;
 
     LargeUpload(CommitLog log, Journal journal, LogPins pins, long nowNanos) {
+        this(log, log::acceptsMessages, journal, pins, nowNanos);
+    }
+
+    LargeUpload(CommitLog log, BooleanSupplier hasRoom, Journal journal, LogPins pins, long nowNanos) {
+        this.hasRoom = hasRoom;
         this.begunNanos = nowNanos;
         this.log = log;
         this.journal = journal;
@@ -62,7 +69,7 @@ public final class LargeUpload {
     }
 
     private boolean store(ByteBuffer buffer, int at, int size) {
-        if (!log.acceptsMessages()) return false;
+        if (!hasRoom.getAsBoolean()) return false;
         try {
             long offset = journal.append(new LargePart(buffer, at, size));
             if (parts == 0) pins.pin(offset);

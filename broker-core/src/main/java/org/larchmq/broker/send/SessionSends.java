@@ -64,7 +64,7 @@ public final class SessionSends {
             cycle.schedule();
             return;
         }
-        if (!admission.hasRoom()) {
+        if (!admission.hasRoom(client)) {
             ErrorCode code = id != null || message.isPersistent() ? ErrorCode.DISK_FULL : ErrorCode.MEMORY_FULL;
             output.refused(sendSequence, code, Admission.DISK_FULL);
             return;
@@ -165,7 +165,8 @@ public final class SessionSends {
     public void part(int bodyAt, ByteBuffer buffer, int at, int size) {
         long now = sends.shard.clock().nanoTime();
         if (bodyAt == 0) {
-            replaceUpload(new LargeUpload(log, sends.shard.journal(), state.logPins(), now));
+            replaceUpload(
+                    new LargeUpload(log, () -> admission.hasRoom(client), sends.shard.journal(), state.logPins(), now));
             uploadRefusal = destinations.guard().whyNoUpload(destinations.temporaries() > 0);
             if (uploadRefusal != null) upload.giveUp();
         }

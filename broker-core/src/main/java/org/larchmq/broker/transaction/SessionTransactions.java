@@ -100,7 +100,7 @@ public final class SessionTransactions {
     public void stage(long sendSequence, long transactionId, int number, MessageRef message) {
         Admission admission = room.admission;
         if (admission.admit(destinations, output, sendSequence, number, message) == null) return;
-        if (!admission.hasRoom()) {
+        if (!admission.hasRoom(client)) {
             output.refused(sendSequence, ErrorCode.DISK_FULL, Admission.DISK_FULL);
             return;
         }

@@ -230,12 +230,52 @@ class CreditPolicyTest extends GuardFixture {
         assertThat(log.lines()).singleElement().asString().contains("messagesPerSecond=50");
     }
 
-    @Test
-    void creditShrinksWhileTheDiskFillsAndEndsAtItsMark() {
+    private void useSmallDisk() {
         var store =
                 new BrokerSettings.Store(BrokerSettings.Flush.SYNC, 100, 1 << 20, 1 << 20, 4 << 20, 300, 1 << 20, 0);
         SimulatedDisk small = new SimulatedDisk(1).capacity(16 << 20);
         broker = new SimulatedBroker(small, clock, false, SimulatedBroker.SETTINGS.with(store));
+    }
+
+    @Test
+    void allCreditFitsOnTheDisk() {
+        useSmallDisk();
+        Producer producer = new Producer();
+        int sent = 0;
+        for (int credit = producer.ask(0); credit > 0; credit = producer.ask(0)) {
+            for (; credit > 0; credit--, sent++) {
+                producer.send(1, 100_000);
+                broker.advance(100);
+            }
+        }
+
+        assertThat(sent).isGreaterThan(50);
+    }
+
+    @Test
+    void creditFromBeforeTheHighWaterMarkIsHonouredFromAPartOfTheReserve() {
+        useSmallDisk();
+        Producer producer = new Producer();
+        while (producer.ask(0) > 0) {
+            producer.send(1, 100_000);
+            broker.advance(100);
+        }
+        SimulatedClient withoutCredit = broker.connect();
+        assertThat(send(withoutCredit, withoutCredit.queue("orders"))).isEqualTo(ErrorCode.DISK_FULL);
+
+        producer.send(1, 100_000);
+        ErrorCode code = ErrorCode.OK;
+        while (code == ErrorCode.OK) {
+            broker.advance(100);
+            code = broker.receipt(then -> producer.client.send(1, producer.handle, message(100_000), then));
+        }
+        assertThat(code).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(broker.shard.log().usableBytes()).isGreaterThanOrEqualTo(2 << 20);
+    }
+
+    @Test
+    void creditShrinksWhileTheDiskFillsAndEndsAtItsMark() {
+        useSmallDisk();
         Producer producer = new Producer();
         int last = UNLIMITED;
         for (int credit = producer.ask(0); credit > 0; credit = producer.ask(0)) {
