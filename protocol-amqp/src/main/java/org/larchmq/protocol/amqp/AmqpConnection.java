@@ -1,9 +1,11 @@
 package org.larchmq.protocol.amqp;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.qpid.protonj2.codec.CodecFactory;
@@ -38,7 +40,9 @@ final class AmqpConnection {
     private final DecoderState decoder = CodecFactory.getDecoder().newDecoderState();
     private final Map<Integer, AmqpSession> sessions = new HashMap<>();
     /** The sessions whose end is not answered yet. */
-    private final Map<Integer, AmqpSession> ending = new HashMap<>(0);
+    private final Set<AmqpSession> ending = new LinkedHashSet<>(0);
+
+    private final BitSet outgoingChannels = new BitSet(0);
 
     private @Nullable LinkContext context;
     private @Nullable Future<?> heartbeat;
@@ -149,12 +153,19 @@ final class AmqpConnection {
         if (begin.hasRemoteChannel() || sessions.containsKey(frame.channel()))
             throw Violation.ofConnection(
                     AmqpError.ILLEGAL_STATE, "a session must begin on an unused channel, without a remote-channel");
-        AmqpSession earlier = ending.get(frame.channel());
-        if (earlier != null) earlier.stopWithholding(); // its reply must precede this one
-        var session = new AmqpSession(shared, frame.channel(), begin);
+        var session = new AmqpSession(shared, takeChannel(frame.channel()), begin);
         shared.budget().charge(session, frame.sizeBytes());
         sessions.put(frame.channel(), session);
-        session.begin();
+        session.begin(frame.channel());
+    }
+
+    /** Prefers the client's number, but the client may use that again while the reply to the last end on it is withheld. */
+    private int takeChannel(int preferred) {
+        if (outgoingChannels.get(preferred) && outgoingChannels.nextClearBit(0) > channelMax)
+            ending.iterator().next().stopWithholding();
+        int channel = outgoingChannels.get(preferred) ? outgoingChannels.nextClearBit(0) : preferred;
+        outgoingChannels.set(channel);
+        return channel;
     }
 
     private AmqpSession sessionOf(Frame frame) {
@@ -168,9 +179,11 @@ final class AmqpConnection {
         AmqpSession session = sessionOf(frame);
         sessions.remove(frame.channel());
         shared.budget().refund(session);
-        int channel = frame.channel();
-        ending.put(channel, session);
-        session.remotelyEnded(() -> ending.remove(channel));
+        ending.add(session);
+        session.remotelyEnded(() -> {
+            ending.remove(session);
+            outgoingChannels.clear(session.channel());
+        });
     }
 
     /** Resumes the links for which a flow or a settlement has made room. */
@@ -185,8 +198,8 @@ final class AmqpConnection {
         edge.pauseReads();
         Ending how = close.getError() == null ? Ending.DETACHED : Ending.FAILED;
         sessions.values().forEach(session -> session.endLinks(how));
-        List<AmqpSession> all = Stream.concat(ending.values().stream(), sessions.values().stream())
-                .toList();
+        List<AmqpSession> all =
+                Stream.concat(ending.stream(), sessions.values().stream()).toList();
         shared.session().whenSendsAnswered(() -> {
             Countdown.afterAll(all, AmqpSession::afterOutcomes, () -> leave(shared));
             edge.resumeReads();

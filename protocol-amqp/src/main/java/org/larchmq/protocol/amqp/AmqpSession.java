@@ -27,7 +27,7 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
-/** A session (specification 2.5): its links by handle, and its windows. The broker uses the client's channel and handles. */
+/** A session (specification 2.5): its links by handle, and its windows. The broker uses the client's handles. */
 @NullMarked
 final class AmqpSession {
     /** Link credit and the socket limit what a client sends, so the broker's windows are as wide as they can be. */
@@ -49,6 +49,7 @@ final class AmqpSession {
     private boolean hasSentEnd;
     private boolean isTransacted;
 
+    /** @param channel the broker's outgoing channel */
     AmqpSession(LinkContext context, int channel, Begin begin) {
         this.context = context;
         this.channel = channel;
@@ -72,9 +73,13 @@ final class AmqpSession {
         return isTransacted;
     }
 
-    void begin() {
+    int channel() {
+        return channel;
+    }
+
+    void begin(int remoteChannel) {
         send(new Begin()
-                .setRemoteChannel(channel)
+                .setRemoteChannel(remoteChannel)
                 .setNextOutgoingId(0)
                 .setIncomingWindow(WINDOW)
                 .setOutgoingWindow(WINDOW)

@@ -27,11 +27,13 @@ import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Disposition;
 import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.Open;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -224,13 +226,40 @@ class ProducerCreditTest extends AmqpBroker {
         sending.get(SOON, MILLISECONDS);
     }
 
+    /** Proton uses a channel again as soon as it has sent the end, as when threads share a connection. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void theEndOfASessionKeepsWaitingWhileAnotherChannelIsFree(int channelMax) throws Exception {
+        set("limit.messages", "1");
+        fill(1);
+        RawClient client = closeLater(
+                new RawClient(port()).open(new Open().setContainerId("raw").setChannelMax(channelMax)));
+        client.send(RawClient.sender(0, null));
+        client.send(client.transfer(0), RawClient.encode(new Properties().setTo(name), new AmqpValue<>("over")));
+        client.send(new End());
+        client.send(RawClient.begin());
+        if (channelMax > 0) {
+            assertThat(client.expect(Begin.class).getRemoteChannel()).isZero();
+            assertThat(client.channelOfFrame).isOne();
+            set("limit.messages", "10");
+        }
+
+        assertThat(client.expect(Disposition.class).getState()).isInstanceOf(Accepted.class);
+        client.expect(End.class);
+        assertThat(client.channelOfFrame).isZero();
+        client.send(RawClient.sender(0, name + "-other"));
+        client.expect(Attach.class);
+        assertThat(client.channelOfFrame).isEqualTo(Math.min(channelMax, 1));
+    }
+
     /** The client uses each handle and channel again at once, so the replies must keep their order. */
     @Test
     @Tag("slow")
     void newAnonymousLinksThatAwaitNothingAreRejectedBeyondTheMargin() throws Exception {
         set("limit.messages", "1");
         fill(1);
-        RawClient client = closeLater(new RawClient(port()).open());
+        RawClient client = closeLater(
+                new RawClient(port()).open(new Open().setContainerId("raw").setChannelMax(0)));
         byte[] message = RawClient.encode(new Properties().setTo(name), new AmqpValue<>("over"));
         for (int i = 0; i < 1002; i++) {
             client.send(RawClient.sender(0, null));
