@@ -2,6 +2,7 @@ package org.larchmq.protocol.amqp;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,14 @@ final class GroupBatches {
         if (batch != null && batch.unlimitedFrom > 0) batch.hasExtraFollower = true;
     }
 
+    /** Returns the unfinished delivery that a follower without an outcome follows, if there is one. */
+    @Nullable Settlement predecessorOf(Settlement follower) {
+        Group group = groups.get(follower.group());
+        if (group == null || group.deliveries.size() < 2) return null;
+        Iterator<Settlement> latestFirst = group.deliveries.descendingIterator();
+        return follower.equals(latestFirst.next()) ? latestFirst.next() : null;
+    }
+
     void countUndecided(int more) {
         undecided += more;
     }
@@ -147,7 +156,8 @@ final class GroupBatches {
         if (interrupted.size() > MAX_INTERRUPTED)
             interrupted.remove(interrupted.iterator().next());
         group.isContinued = false;
-        finished(delivery);
+        boolean isFollowerAgain = delivery.delivery().isHeld() && group.deliveries.size() > 1;
+        if (!isFollowerAgain) finished(delivery);
     }
 
     private void forget(int hash, Group group) {

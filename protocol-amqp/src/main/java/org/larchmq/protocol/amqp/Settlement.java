@@ -124,7 +124,10 @@ final class Settlement {
         lastTransactionId = state.getTxnId();
         Outcome wanted = state.getOutcome();
         held.keepOnClose(true);
-        boolean overtakes = isTakenBack && (wanted instanceof Accepted || wanted instanceof Rejected);
+        boolean consumes = wanted instanceof Accepted || wanted instanceof Rejected;
+        boolean overtakes = isTakenBack && consumes;
+        Settlement earlier = consumes ? link.batches.predecessorOf(this) : null;
+        if (earlier != null && earlier.enlistedIn != null) transaction.follow(earlier.enlistedIn);
         link.batches.enlisted(transaction, overtakes);
         if (overtakes) {
             transaction.fail(OVERTAKES);

@@ -251,6 +251,59 @@ class TransactionsTest extends FrameClient {
         assertThat(leftAfterClose()).containsExactly("b", "c");
     }
 
+    /** Accepts "a" in one transaction, which is returned, and "b" in the current one. */
+    private Binary acceptInTwoTransactions(Outcome ofSecond, boolean settles) throws IOException {
+        Binary first = transaction;
+        declare();
+        Binary second = transaction;
+        consumeGroup("a", "b");
+        transaction = first;
+        accept(receive("a", 0), true);
+        transaction = second;
+        client.send(outcome(receive("b", 0), inTransaction(ofSecond)).setSettled(settles));
+        client.send(client.flow(0, 2, 0));
+        return first;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTransactionCannotCommitAheadOfAnOpenOneWithAnEarlierMessageOfItsGroup(boolean accepts) throws Exception {
+        Binary first = acceptInTwoTransactions(accepts ? Accepted.getInstance() : new Rejected(), true);
+        assertCommitFails();
+        transaction = first;
+        discharge(false);
+
+        assertThat(leftAfterClose()).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPipelinedCommitSharesTheFateOfTheOneWithAnEarlierMessageOfItsGroup(boolean commits) throws Exception {
+        Binary first = acceptInTwoTransactions(Accepted.getInstance(), true);
+        client.send(
+                client.transfer(COORDINATOR),
+                encode(new AmqpValue<>(new Discharge().setTxnId(first).setFail(!commits))));
+
+        assertThat(discharge(true)).isInstanceOf(commits ? Accepted.class : Rejected.class);
+        assertThat(leftAfterClose()).isEqualTo(commits ? List.of() : List.of("a", "b"));
+    }
+
+    @Test
+    void anUnsettledMessageCannotOvertakeItsGroupInARepeatedTransaction() throws Exception {
+        Binary first = acceptInTwoTransactions(Accepted.getInstance(), false);
+        assertCommitFails();
+        declare();
+        accept(1, false);
+        assertCommitFails();
+        transaction = first;
+        assertThat(discharge(true)).isEqualTo(Accepted.getInstance());
+        declare();
+        accept(1, true);
+
+        assertThat(discharge(true)).isEqualTo(Accepted.getInstance());
+        assertThat(leftAfterClose()).isEmpty();
+    }
+
     @Test
     void aGroupThatWasContinuedStopsAgainAtARollback() throws Exception {
         consumeGroup("a", "b");
