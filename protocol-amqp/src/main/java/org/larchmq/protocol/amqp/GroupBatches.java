@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 
 /**
- * Lets a link's transaction collect several messages of one group. When it has accepted one, the link gets the next: a <em>follower</em>.
+ * Lets a link's transaction collect several messages of one group. When it has accepted or rejected one, the link gets the next:
+ * a <em>follower</em>.
  *
  * <p>A follower that the client has only prefetched at a rollback cannot be recalled. It is requeued all the same, and a transaction
  * that accepts it cannot commit. That must be rare, and must not repeat with each failed commit. Followers therefore fill a transaction
@@ -24,16 +25,16 @@ final class GroupBatches {
     private static final long MIN_WAIT_MILLIS = 250;
     private static final int MAX_INTERRUPTED = 100_000;
 
-    /** A group of which a transaction has accepted a message. */
+    /** A group of which a transaction has consumed a message. */
     private static final class Group {
-        /** The accepted deliveries in order, and then possibly a follower without an outcome. */
+        /** The consumed deliveries in order, and then possibly a follower without an outcome. */
         final ArrayDeque<Settlement> deliveries = new ArrayDeque<>(2);
 
         /** Whether the broker may send a follower. */
         boolean isContinued;
 
         boolean isProcessed() {
-            return !deliveries.isEmpty() && deliveries.getLast().isAcceptedInOpenTransaction();
+            return !deliveries.isEmpty() && deliveries.getLast().isConsumedInOpenTransaction();
         }
     }
 
@@ -131,7 +132,7 @@ final class GroupBatches {
         if (ended.equals(batch)) batch = null;
     }
 
-    void accepted(Settlement delivery) {
+    void consumed(Settlement delivery) {
         if (delivery.group() == 0) return;
         Group group = groups.computeIfAbsent(delivery.group(), absent -> new Group());
         if (!delivery.equals(group.deliveries.peekLast())) group.deliveries.add(delivery);

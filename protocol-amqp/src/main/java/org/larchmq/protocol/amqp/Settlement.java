@@ -41,6 +41,9 @@ final class Settlement {
     /** The transaction that has the outcome, until its end is known. */
     private @Nullable AmqpTransaction enlistedIn;
 
+    /** Whether that transaction's commit takes the message off its queue. */
+    private boolean isConsumed;
+
     private boolean isUndecided = true;
     private boolean isTakenBack;
     private boolean isRemotelySettled;
@@ -63,8 +66,9 @@ final class Settlement {
         return held;
     }
 
-    boolean isAcceptedInOpenTransaction() {
-        return enlistedIn != null && enlistedIn.isOpen() && !held.isHeld();
+    /** Whether an open transaction has accepted or rejected the delivery. */
+    boolean isConsumedInOpenTransaction() {
+        return enlistedIn != null && enlistedIn.isOpen() && isConsumed;
     }
 
     /** The receiver has changed the delivery's state, or settled it. */
@@ -124,16 +128,16 @@ final class Settlement {
         lastTransactionId = state.getTxnId();
         Outcome wanted = state.getOutcome();
         held.keepOnClose(true);
-        boolean consumes = wanted instanceof Accepted || wanted instanceof Rejected;
-        boolean overtakes = isTakenBack && consumes;
-        Settlement earlier = consumes ? link.batches.predecessorOf(this) : null;
+        isConsumed = wanted instanceof Accepted || wanted instanceof Rejected;
+        boolean overtakes = isTakenBack && isConsumed;
+        Settlement earlier = isConsumed ? link.batches.predecessorOf(this) : null;
         if (earlier != null && earlier.enlistedIn != null) transaction.follow(earlier.enlistedIn);
         link.batches.enlisted(transaction, overtakes);
         if (overtakes) {
             transaction.fail(OVERTAKES);
-        } else if (wanted instanceof Accepted) {
-            transaction.work().acknowledge(held);
-            link.batches.accepted(this);
+        } else if (isConsumed) {
+            if (wanted instanceof Accepted) transaction.work().acknowledge(held);
+            link.batches.consumed(this);
         }
         transaction.onCompletion(isCommitted -> completed(wanted, isCommitted));
     }

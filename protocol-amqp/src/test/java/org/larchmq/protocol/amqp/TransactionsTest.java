@@ -234,6 +234,20 @@ class TransactionsTest extends FrameClient {
         assertThat(leftAfterClose()).containsExactly("d");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void aRejectionContinuesItsGroupLikeAnAcceptance(boolean commits, boolean settles) throws Exception {
+        consumeGroup("a", "b", "c");
+        client.send(outcome(receive("a", 0), inTransaction(new Rejected())).setSettled(settles));
+        accept(receive("b", 0), settles);
+        long prefetched = receive("c", 0);
+        client.send(client.flow(0, 3, 0));
+        assertThat(discharge(commits)).isEqualTo(Accepted.getInstance());
+        if (commits) client.send(outcome(prefetched, Accepted.getInstance()));
+
+        assertThat(leftAfterClose()).isEqualTo(commits ? List.of() : List.of("a", "b", "c"));
+    }
+
     @Test
     void aPrefetchedMessageCannotBeCommittedAheadOfItsGroup() throws Exception {
         consumeGroup("a", "b", "c");
