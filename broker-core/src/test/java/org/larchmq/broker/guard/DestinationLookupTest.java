@@ -52,7 +52,8 @@ class DestinationLookupTest extends GuardFixture {
         broker.answer(then -> alice.subscribe(1, "orders.>", "", 0, "", 10, then));
         alice.handle(DestinationKind.TOPIC, "orders.known");
         try (CapturedLog log = new CapturedLog(DestinationLookup.class)) {
-            for (String name : List.of("orders.new", "orders.new", "orders.known", "orders.*", "other")) findTopic(name);
+            for (String name : List.of("orders.new", "orders.new", "orders.known", "orders.*", "other"))
+                findTopic(name);
 
             assertThat(log.lines()).singleElement().asString().contains("LMQ229", "queue://orders.new");
         }

@@ -99,7 +99,8 @@ final class GroupBatches {
     }
 
     /** Returns the unfinished delivery that a follower without an outcome follows, if there is one. */
-    @Nullable Settlement predecessorOf(Settlement follower) {
+    @Nullable
+    Settlement predecessorOf(Settlement follower) {
         Group group = groups.get(follower.group());
         if (group == null || group.deliveries.size() < 2) return null;
         Iterator<Settlement> latestFirst = group.deliveries.descendingIterator();
