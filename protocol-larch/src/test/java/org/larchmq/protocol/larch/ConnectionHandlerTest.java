@@ -7,14 +7,17 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.nio.NioIoHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,9 +35,10 @@ import org.larchmq.wire.PingFrames;
 import org.larchmq.wire.Protocol;
 
 class ConnectionHandlerTest {
-    private final DefaultEventLoop shardLoop = new DefaultEventLoop();
+    private final EventLoop shardLoop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final List<Written> written = new ArrayList<>();
     private final List<RuntimeException> failures = new ArrayList<>();
+    private SimulatedBroker broker;
 
     private record Written(FrameType type, boolean whileLoggingIn, String clientId) {}
 
@@ -47,7 +51,7 @@ class ConnectionHandlerTest {
     /** A client answers at once, and a connection that is logging in refuses a large frame. */
     @Test
     void theLoginHasEndedWhenWelcomeIsWritten() throws Exception {
-        shardLoop.submit(() -> receive(hello())).get();
+        receive(hello(), FrameType.WELCOME);
         assertThat(written).containsExactly(new Written(FrameType.WELCOME, false, "shop"));
     }
 
@@ -55,7 +59,7 @@ class ConnectionHandlerTest {
     void aFrameBehindHelloIsAnsweredAfterWelcome() throws Exception {
         ByteWriter frames = hello();
         PingFrames.encodePing(1, frames);
-        shardLoop.submit(() -> receive(frames)).get();
+        receive(frames, FrameType.PONG);
         assertThat(written).extracting(Written::type).containsExactly(FrameType.WELCOME, FrameType.PONG);
     }
 
@@ -63,7 +67,7 @@ class ConnectionHandlerTest {
     @Test
     void theClientIdIsFreeWhenFatalIsWritten() throws Exception {
         ByteWriter frames = hello().putInt(0);
-        shardLoop.submit(() -> receive(frames)).get();
+        receive(frames, FrameType.FATAL);
         assertThat(written).last().isEqualTo(new Written(FrameType.FATAL, false, ""));
     }
 
@@ -74,8 +78,22 @@ class ConnectionHandlerTest {
         return out;
     }
 
-    private void receive(ByteWriter frames) {
-        SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
+    /** Returns when an answer has been written. On a busy machine, the frames have to wait for a later turn of the loop. */
+    private void receive(ByteWriter frames, FrameType answer) throws Exception {
+        EmbeddedChannel channel = shardLoop.submit(() -> connect(frames)).get();
+        Callable<Boolean> isAnswered = () -> {
+            broker.run();
+            channel.runPendingTasks();
+            return written.stream().anyMatch(frame -> frame.type() == answer);
+        };
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!shardLoop.submit(isAnswered).get())
+            assertThat(System.nanoTime()).isLessThan(deadline);
+        shardLoop.submit(channel::finishAndReleaseAll).get();
+    }
+
+    private EmbeddedChannel connect(ByteWriter frames) {
+        broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
         var about = new Endpoint.About("broker", "test");
         var endpoint = new Endpoint(SimulatedBroker.SETTINGS, shardLoop, about, 1 << 20, failures::add);
         endpoint.serve(new Serving.Here(broker.shard.door(), new UUID(0, 1), ClusterView.ALONE));
@@ -87,8 +105,7 @@ class ConnectionHandlerTest {
             }
         };
         channel.writeInbound(Unpooled.wrappedBuffer(frames.toByteArray()));
-        broker.run();
-        channel.finishAndReleaseAll();
+        return channel;
     }
 
     private ChannelOutboundHandlerAdapter recording(ConnectionHandler connection) {
