@@ -35,6 +35,7 @@ public final class ShardedCluster implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     private UnaryOperator<String> clientAddresses = shard -> "";
+    private boolean hasLongLeases;
 
     private static final class Replica {
         final String shard;
@@ -107,6 +108,12 @@ public final class ShardedCluster implements AutoCloseable {
         return this;
     }
 
+    /** Keeps a pause of the JVM from causing an election, for tests in which no leader fails. Call it before adding shards. */
+    public ShardedCluster withLongLeases() {
+        hasLongLeases = true;
+        return this;
+    }
+
     private ClusterSettings advertised(ClusterSettings base) {
         Reach reach = new Reach("", clientAddresses.apply(base.shard()), List.of());
         return new ClusterSettings(
@@ -124,12 +131,16 @@ public final class ShardedCluster implements AutoCloseable {
 
     /** Starts a broker with this cluster's settings. The caller closes it. */
     public Broker startBroker(Path data, ClusterSettings cluster) throws BrokerStartException {
+        boolean isFounder = cluster.bootstrap() && !Files.exists(data);
         return Broker.start(
                 customizer.apply(TestSettings.small(data)),
                 Optional.of(cluster),
                 protocolPorts.get(),
                 port -> {},
-                cluster.bootstrap() && !Files.exists(data) ? PromptElection::in : UnaryOperator.identity());
+                real -> {
+                    var timed = hasLongLeases ? SlowClock.in(real) : real;
+                    return isFounder ? PromptElection.in(timed) : timed;
+                });
     }
 
     private Stream<Broker> running() {

@@ -84,7 +84,9 @@ class PlannedMoveTest {
 
     @Test
     void subscribersMissNothing(@TempDir Path directory) {
-        try (var cluster = new ShardedCluster(directory, UnaryOperator.identity(), List::of).addShard("main", 3)) {
+        try (var cluster = new ShardedCluster(directory, UnaryOperator.identity(), List::of)
+                .withLongLeases()
+                .addShard("main", 3)) {
             url = "failover:(tcp://127.0.0.1:" + cluster.port("main") + ")?prefetch=10";
             try {
                 subscribeAll();
