@@ -28,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The packed distribution, through its script. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DistributionIT {
+    /** Recording the classes of a cluster takes most of a minute on two CPUs. */
+    private static final int RECORDING_SECONDS = 240;
+
     private static final Path HOME = Path.of("target/larchmq").toAbsolutePath();
 
     @TempDir
@@ -168,7 +171,8 @@ class DistributionIT {
     @Order(1)
     void startsAndCommandsTakeTheirClassesFromTheRecordedArchives() throws Exception {
         try (LarchProcess recording = larchmq(Map.of(), "share-classes")) {
-            assertThat(recording.awaitExit()).as(recording.errors()).isZero();
+            int exitCode = recording.awaitExit(RECORDING_SECONDS);
+            assertThat(exitCode).as(recording.errors()).isZero();
         }
         Map<String, String> environment = Map.of("LARCHMQ_JAVA_OPTS", "-Xlog:class+load:file=loaded.log");
         try (LarchProcess broker = larchmq(environment, "start", "--port", "0", "--data", "data")) {
@@ -190,7 +194,8 @@ class DistributionIT {
     @Order(2) // the JVMs of the later tests start faster with this archive
     void anArchiveForAClusterHasTheClassesOfItsMembers() throws Exception {
         try (LarchProcess recording = larchmq(Map.of(), "share-classes", "--cluster")) {
-            assertThat(recording.awaitExit()).as(recording.errors()).isZero();
+            int exitCode = recording.awaitExit(RECORDING_SECONDS);
+            assertThat(exitCode).as(recording.errors()).isZero();
         }
         Map<String, String> traced = Map.of("LARCHMQ_JAVA_OPTS", "-Xlog:class+load:file=loaded.log");
         try (LarchProcess broker =

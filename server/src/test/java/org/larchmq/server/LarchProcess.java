@@ -120,8 +120,12 @@ public final class LarchProcess implements AutoCloseable {
 
     /** Waits for the end; returns the exit code. */
     public int awaitExit() throws InterruptedException {
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-            throw new AssertionError("still running after " + PATIENCE_SECONDS + " s" + errors());
+        return awaitExit(PATIENCE_SECONDS);
+    }
+
+    int awaitExit(int seconds) throws InterruptedException {
+        if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
+            throw new AssertionError("still running after " + seconds + " s" + errors());
         }
         return process.exitValue();
     }
