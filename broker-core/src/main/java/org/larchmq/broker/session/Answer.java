@@ -7,7 +7,21 @@ import org.larchmq.message.CrossShardId.Part;
 import org.larchmq.message.ErrorCode;
 
 /** What the broker answers to a request. A protocol finds its own words for each. */
-public sealed interface Answer {
+public sealed interface Answer
+        permits Answer.Fact,
+                Answer.Presence,
+                Answer.Reclaimed,
+                Answer.Refused,
+                Answer.Opened,
+                Answer.Granted,
+                Answer.Subscribed,
+                Answer.Report,
+                Answer.SubscriptionFound,
+                Answer.PreparedParts,
+                Answer.BranchRolledBack,
+                Answer.BranchDecided,
+                Answer.PreparedBranches,
+                PositionAnswer {
     /** The request is done, and there is nothing more to say. */
     Answer DONE = Fact.DONE;
 

@@ -1,0 +1,79 @@
+package org.larchmq.broker.session;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.message.Trail;
+
+/** The answers to a {@link PositionRequest}. They own their buffers. */
+@NullMarked
+public sealed interface PositionAnswer extends Answer {
+    /** The largest body that a {@link Batch} carries. */
+    int MAX_BODY_BYTES = 16 << 20;
+
+    /** A position. */
+    record At(int queue, long offset) implements PositionAnswer {}
+
+    /**
+     * How many queues a topic has; see {@link BrokerDoor#queueLayout}.
+     *
+     * @param readQueues at least {@code writeQueues}, and more if that was lowered after those queues got messages
+     * @param supportsPositions false below the feature level that every {@link PositionRequest} needs
+     */
+    record Layout(int writeQueues, int readQueues, boolean supportsPositions) implements PositionAnswer {}
+
+    /**
+     * A topic's read queues, by number. Those of a topic whose positions have not started are empty.
+     *
+     * @param isRetained whether the topic has retention; without it, only a group can read
+     */
+    record Queues(List<Range> ranges, boolean isRetained) implements PositionAnswer {}
+
+    /**
+     * One queue.
+     *
+     * @param first the offset of the first message that the queue ever had or will have
+     * @param min the first offset that can be read; {@code max} if there is none
+     * @param max the offset of the next message
+     * @param groupOffset {@link PositionRequest#NONE} if the group does not exist or has not committed in this queue
+     * @param lastMillis the time of the message before {@code max}; {@link PositionRequest#NONE} if it is gone
+     * @param consumedMillis the same for the message before {@code groupOffset}
+     */
+    record Range(long first, long min, long max, long groupOffset, long lastMillis, long consumedMillis) {}
+
+    /**
+     * The result of a read. It can be empty although {@code next} is below {@code max}, because a read skips a bounded number of messages.
+     *
+     * @param next where the following read starts
+     */
+    record Batch(Status status, List<Message> messages, long next, long min, long max) implements PositionAnswer {}
+
+    /** Why a {@link Batch} continues at its {@code next}. */
+    enum Status {
+        /** All positions before it were returned or skipped. */
+        READ,
+        /** The messages at the requested offset are gone, and {@code next} is the queue's minimum. */
+        TRIMMED,
+        /** The queue has never had the requested offset. {@code next} is the group's offset, else the minimum. */
+        UNKNOWN_OFFSET,
+        /** The group's offset was reset to {@code next}. */
+        RESET
+    }
+
+    /**
+     * A message at a position.
+     *
+     * @param timeMillis when it was stored, or its delivery time if that is later; the time that {@link PositionRequest.FindTime} uses
+     * @param attempts the group's failed deliveries to consumers that acknowledge messages
+     * @param encoded in the stored layout, backed by an array from index 0
+     * @param largeBody the body of a large message, as stored; null for another message, and above {@link #MAX_BODY_BYTES}
+     */
+    record Message(
+            long offset,
+            long timeMillis,
+            int attempts,
+            ByteBuffer encoded,
+            @Nullable Trail trail,
+            @Nullable ByteBuffer largeBody) {}
+}
