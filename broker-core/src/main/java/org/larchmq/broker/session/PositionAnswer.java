@@ -40,7 +40,10 @@ public sealed interface PositionAnswer extends Answer {
      * @param lastMillis the time of the message before {@code max}; {@link PositionRequest#NONE} if it is gone
      * @param consumedMillis the same for the message before {@code groupOffset}
      */
-    record Range(long first, long min, long max, long groupOffset, long lastMillis, long consumedMillis) {}
+    record Range(long first, long min, long max, long groupOffset, long lastMillis, long consumedMillis) {
+        /** A queue on a shard that was not asked, or that was unavailable for {@link PositionRequest.Open}. */
+        public static final Range UNKNOWN = new Range(-1, -1, -1, -1, -1, -1);
+    }
 
     /**
      * The result of a read. It can be empty although {@code next} is below {@code max}, because a read skips a bounded number of messages.

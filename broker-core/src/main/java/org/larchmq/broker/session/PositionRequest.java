@@ -14,6 +14,9 @@ public sealed interface PositionRequest {
     /** The most queues that a topic has on one shard. */
     int MAX_QUEUES = 64;
 
+    /** The most queues that a topic has on all of its present and past shards together. */
+    int MAX_READ_QUEUES = 4_096;
+
     /** In place of an offset or a time: there is none. */
     long NONE = -1;
 
@@ -27,8 +30,18 @@ public sealed interface PositionRequest {
      */
     record Open(String topic, String group) implements PositionRequest {}
 
-    /** Answers {@link PositionAnswer.Queues}, and changes nothing. Needs {@code consume}, {@code browse} or {@code send}. */
-    record Describe(String topic, String group) implements PositionRequest {}
+    /**
+     * Answers {@link PositionAnswer.Queues}, and changes nothing. Needs {@code consume}, {@code browse} or {@code send}.
+     *
+     * @param queue the only queue of interest, so that only its shard must be available; or {@link #ALL_QUEUES}
+     */
+    record Describe(String topic, String group, int queue) implements PositionRequest {
+        public static final int ALL_QUEUES = -1;
+
+        public Describe(String topic, String group) {
+            this(topic, group, ALL_QUEUES);
+        }
+    }
 
     /**
      * Answers {@link PositionAnswer.At} with the first position whose message has this or a later time; the queue's end if there is
