@@ -87,18 +87,22 @@ def workspace(build=build_clients):
         for process in processes:
             process.kill()
             process.wait()
+    os.chdir(ROOT)
     shutil.rmtree(work)
 
 
 class Broker:
-    def __init__(self, number: int, *options: str, port: int = 0):
+    REDELIVERY = ["redelivery.delays=100ms"]
+
+    def __init__(self, number: int, *options: str, port: int = 0, home: Path = HOME):
+        self.home = home
         self.data = f"data{number}"
         Path(self.data).mkdir(mode=0o700, exist_ok=True)
         self.log = Path(f"broker{number}-{len(processes)}.log")
-        settings = ["amqp.port=0", "amqp.tlsPort=0", "redelivery.delays=100ms", "tls.certificate=../tls/certificate.pem",
+        settings = ["amqp.port=0", "amqp.tlsPort=0", *self.REDELIVERY, "tls.certificate=../tls/certificate.pem",
                     "tls.key=../tls/key.pem", "tls.trust=../tls/certificate.pem"]
         with self.log.open("w") as log:
-            self.process = start(HOME / "bin/larchmq", "start", "--data", self.data, f"--port={port}",
+            self.process = start(home / "bin/larchmq", "start", "--data", self.data, f"--port={port}",
                                  *(f"--set={setting}" for setting in settings), *options, stdout=log, stderr=log,
                                  env=os.environ | {"LARCHMQ_JAVA_OPTS": " ".join(["-Xmx512m", *JVM])})
         self.native_url = self.await_log(r"LarchMQ ready on (\S+)")[1]
@@ -118,7 +122,7 @@ class Broker:
         return {name: value for name, value in variables.items() if value}
 
     def administer(self, *arguments: str, **options) -> str:
-        return larchmq(*arguments, "--data", self.data, **options)
+        return run(self.home / "bin/larchmq", *arguments, "--data", self.data, **options)
 
     def audit(self) -> list:
         return [json.loads(line) for line in Path(self.data, "audit.jsonl").read_text().split("\n")[:-1]]

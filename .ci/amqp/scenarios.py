@@ -62,8 +62,8 @@ def start_artemis() -> str:
     return f"amqp://127.0.0.1:{port}"
 
 
-def documented_differences() -> set:
-    section = MANUAL.read_text().partition("\n## Differences from Artemis\n")[2].partition("\n## ")[0]
+def table_of_differences(page: Path, heading: str) -> set:
+    section = page.read_text().partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
     rows = [[cell.strip() for cell in line.strip("|").split(" | ")] for line in section.splitlines() if line.startswith("| ")][1:]
     assert all(len(row) == 4 and all(row) for row in rows), "each difference needs a case, two behaviours and a reason"
     return {row[0] for row in rows}
@@ -84,7 +84,7 @@ def check(url: str, broker: str, pattern: str = "") -> None:
             failures.append(re.sub("^(ok|differs) .*\n", "", result.stdout, flags=re.MULTILINE) + result.stderr)
         expected.update(re.findall("^differs (.*)", result.stdout, re.MULTILINE))
     assert not failures, "\n".join(failures)
-    documented = documented_differences()
+    documented = table_of_differences(MANUAL, "Differences from Artemis")
     assert expected <= documented, f"{MANUAL.name} does not list the differences {expected - documented}"
     assert pattern or documented <= expected, f"no scenario shows the differences {documented - expected} of {MANUAL.name}"
 

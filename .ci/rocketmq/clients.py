@@ -1,6 +1,7 @@
 """Builds RocketMQ's clients, and starts brokers of the distribution for them."""
 import json
 import os
+import re
 import shutil
 import sys
 from pathlib import Path
@@ -8,7 +9,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "amqp"))
 import harness
-from harness import HOME, JVM, ROOT, is_stale, run
+from harness import HOME, JVM, ROOT, is_stale, run, wait_for
 
 SPRING = ROOT / "samples/rocketmq-spring"
 SOURCES = HERE / "src/test/java"
@@ -27,8 +28,8 @@ CLIENTS = {name: java(HERE / name, main_class) for name, main_class in MAIN_CLAS
 }
 
 
-def compile_java(libraries: Path, classes: Path, *sources: Path) -> None:
-    if is_stale(classes / f"{sources[0].stem}.class", *sources):
+def compile_java(libraries: Path, classes: Path, *sources: Path, package: str = "") -> None:
+    if is_stale(classes / package / f"{sources[0].stem}.class", *sources):
         run("javac", *(f"-J{option}" for option in JVM), "-encoding", "UTF-8", "-proc:none", "-cp", f"{libraries}/*", "-d", classes, *sources)
 
 
@@ -62,10 +63,17 @@ def environment(client: str, key: dict, tls_port: int, plain_port: int) -> dict:
 class Broker(harness.Broker):
     PORTS = {"remoting": ("rocketmq.tlsPort", "rocketmq.port"), "grpc": ("rocketmq.grpcTlsPort", "rocketmq.grpcPort")}
 
-    def __init__(self, number: int, *options: str, port: int = 0):
+    def __init__(self, number: int, *options: str, **keywords):
         free_ports = [f"--set={setting}=0" for pair in self.PORTS.values() for setting in pair]
-        super().__init__(number, *free_ports, "--set=transactional.checkAfter=500ms", *options, port=port)
+        super().__init__(number, *free_ports, "--set=transactional.checkAfter=500ms", *options, **keywords)
         self.ports = {name: [int(self.await_log(rf"{setting} is open on \S+:(\d+)")[1]) for setting in pair] for name, pair in self.PORTS.items()}
+
+    def await_leader_port(self) -> int:
+        """Waits until the broker's cluster has three voters that are in sync."""
+        def status():
+            text = self.administer("cluster", "status")
+            return text.count("in sync") >= 2 and "learner" not in text and re.search(r"127.0.0.1:(\d+) .*leader", text)
+        return int(wait_for("three in-sync voters", status)[1])
 
     def create_key(self) -> dict:
         return json.loads(self.administer("accesskey", "create", "shop", "--output", "json"))

@@ -1,0 +1,12 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>org.larchmq</groupId><artifactId>rocketmq-clients</artifactId><version>1</version></parent>
+  <artifactId>server</artifactId>
+  <packaging>pom</packaging>
+  <description>The class path of the RocketMQ that LarchMQ is compared with. It is not a module, so it is fetched only on demand.</description>
+  <dependencies>
+    <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-namesrv</artifactId><version>5.5.0</version></dependency>
+    <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-broker</artifactId><version>5.5.0</version></dependency>
+  </dependencies>
+</project>
