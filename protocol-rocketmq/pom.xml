@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-edge</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-amqp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><scope>test</scope></dependency>

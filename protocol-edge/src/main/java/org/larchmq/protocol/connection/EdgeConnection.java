@@ -15,9 +15,12 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 @NullMarked
-public final class EdgeConnection implements SessionHost {
+public final class EdgeConnection implements ClientConnection, SessionHost {
     private static final Logger LOG = LoggerFactory.getLogger(EdgeConnection.class);
     /** For the last output to leave, and for the last input to be handled. */
     private static final long LINGER_MILLIS = 5_000;
@@ -85,6 +88,7 @@ public final class EdgeConnection implements SessionHost {
     private final ConnectionCost cost;
     private final SocketEvents socket = new SocketEvents();
     private final List<EdgeSession> sessions = new ArrayList<>(1);
+    private final Map<EdgeSession, DetachableSession> detachable = new HashMap<>(0);
     private volatile State state = State.DETECTING;
     private volatile @Nullable Caller caller;
     private @Nullable ClientRoute route;
@@ -179,21 +183,41 @@ public final class EdgeConnection implements SessionHost {
      * @throws ProtocolException if a limit is reached
      */
     public EdgeSession openSession(Caller who, String product) {
-        checkConnectionLimit();
-        if (state != State.SERVING) throw new ProtocolException(ErrorCode.STOPPING, "the connection is closing");
-        if (sessions.size() == MAX_SESSIONS)
-            throw new ProtocolException(
-                    ErrorCode.LIMIT_REACHED, "at most " + MAX_SESSIONS + " clients may share a connection");
-        EdgeSession session = new EdgeSession(this, endpoint, requireNonNull(door), who, product);
+        EdgeSession session = admit(who, () -> new EdgeSession(this, endpoint, requireNonNull(door), who, product));
         sessions.add(session);
         handshakeCompleted();
         return session;
     }
 
-    /** Ends a session before its connection; see {@link EdgeSession#end}. */
-    public void endSession(EdgeSession session, boolean isLost) {
-        if (sessions.remove(session)) session.end(isLost);
-        if (!isLost) cost.closedCleanly();
+    /** Like {@link #openSession}, for a session that can outlive this connection. */
+    public DetachableSession openDetachableSession(Caller who, String product) {
+        DetachableSession host = admit(who, () -> new DetachableSession(this, requireNonNull(door), who, product));
+        sessions.add(host.session());
+        detachable.put(host.session(), host);
+        handshakeCompleted();
+        return host;
+    }
+
+    private <T> T admit(Caller who, Supplier<T> open) {
+        checkConnectionLimit();
+        if (state != State.SERVING) throw new ProtocolException(ErrorCode.STOPPING, "the connection is closing");
+        if (sessions.size() == MAX_SESSIONS)
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED, "at most " + MAX_SESSIONS + " clients may share a connection");
+        try {
+            return open.get();
+        } catch (ProtocolException e) {
+            // A detached session counts towards its user's quota, and must not lock out the client's next connection.
+            if (e.code() != ErrorCode.LIMIT_REACHED || !endpoint.receipts().evict(who.user())) throw e;
+            return open.get();
+        }
+    }
+
+    /** Gives up a session that has detached. */
+    void forget(EdgeSession session) {
+        sessions.remove(session);
+        detachable.remove(session);
+        if (isOpen()) cost.closedCleanly();
     }
 
     /** Resumes deliveries after output has left that the protocol itself had charged to {@link #memory}. */
@@ -456,7 +480,7 @@ public final class EdgeConnection implements SessionHost {
 
     // ---- the end
 
-    private void failed(Throwable failure) {
+    void failed(Throwable failure) {
 
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
@@ -523,6 +547,11 @@ public final class EdgeConnection implements SessionHost {
 
     private void endSessions(boolean isLost) {
         if (handler instanceof ProxyHandler proxy) proxy.endSession();
+        for (DetachableSession host : List.copyOf(detachable.values())) {
+            if (isLost && host.isOpen() && !host.isIdle()) host.detach();
+            else host.ended();
+        }
+        detachable.clear();
         while (!sessions.isEmpty()) sessions.remove(sessions.size() - 1).end(isLost);
     }
 

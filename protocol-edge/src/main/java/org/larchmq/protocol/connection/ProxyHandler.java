@@ -1,9 +1,11 @@
 package org.larchmq.protocol.connection;
 
 import io.netty.buffer.ByteBuf;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Login;
 import org.larchmq.message.ByteReader;
@@ -16,6 +18,7 @@ import org.larchmq.protocol.routing.ProxyCodec;
 import org.larchmq.protocol.routing.ProxyFrames;
 import org.larchmq.protocol.routing.ProxyFrames.Call;
 import org.larchmq.protocol.routing.ProxyFrames.Event;
+import org.larchmq.protocol.routing.ReceiptRequest;
 
 /**
  * Serves a session that the leader of another shard has opened for its client. That broker has authenticated the user, and this
@@ -124,8 +127,17 @@ final class ProxyHandler implements ProtocolHandler {
             }
             case READ_BODY -> current.output.readBody(in.getInt(), in.getLong());
             case CLOSE_BODY -> current.output.closeBody(in.getLong());
+            case SETTLE_RECEIPT -> settle(current, in.getInt(), ReceiptRequest.decode(in));
             default -> ProxiedCalls.invoke(current.session, call, in);
         }
+    }
+
+    private void settle(Open current, int requestId, ReceiptRequest request) {
+        String user = current.session.client().caller().user();
+        Consumer<Answer> done = answer -> connection.execute(() -> {
+            if (open != null) current.output.answered(requestId, answer);
+        });
+        connection.endpoint().receipts().settle(user, request, done);
     }
 
     private void onShard(Runnable call) {

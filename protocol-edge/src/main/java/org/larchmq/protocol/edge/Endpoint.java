@@ -28,6 +28,7 @@ import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.NextTurn;
 import org.larchmq.protocol.net.OpenFiles;
 import org.larchmq.protocol.net.Turns;
+import org.larchmq.protocol.routing.ReceiptRegistry;
 import org.larchmq.protocol.routing.ResendSlots;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ public final class Endpoint implements AutoCloseable {
     private final DeliveryPace.Loop paces;
     private final Tallies tallies = new Tallies();
     private final ResendSlots resendSlots = new ResendSlots();
+    private final ReceiptRegistry receipts;
     private final int maxConnections;
     private final boolean limitedByOpenFiles;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -100,6 +102,7 @@ public final class Endpoint implements AutoCloseable {
         int wanted = this.settings.maxConnections();
         this.limitedByOpenFiles = openFiles.connections() < wanted;
         this.maxConnections = Math.min(wanted, openFiles.connections());
+        this.receipts = new ReceiptRegistry(maxConnections);
         if (limitedByOpenFiles) {
             LOG.warn(
                     "LMQ210 network.maxConnections is {}, but the process may have {} files and connections open"
@@ -136,7 +139,10 @@ public final class Endpoint implements AutoCloseable {
         for (Listener listener : listeners) listener.close();
         List<ClientConnection> all = List.copyOf(connections);
         for (ClientConnection connection : all) connection.close();
-        onShard(() -> all.forEach(ClientConnection::stop));
+        onShard(() -> {
+            all.forEach(ClientConnection::stop);
+            receipts.stopDetached();
+        });
     }
 
     /**
@@ -147,6 +153,7 @@ public final class Endpoint implements AutoCloseable {
         onShard(() -> {
             Serving before = reception.serving();
             for (ClientConnection connection : connections) connection.servingChanged(before, next);
+            if (!before.hasSameLeaderAs(next)) receipts.stopDetached();
             reception.serve(next);
         });
     }
@@ -304,6 +311,11 @@ public final class Endpoint implements AutoCloseable {
     /** On the shard's loop. */
     public ResendSlots resendSlots() {
         return resendSlots;
+    }
+
+    /** On the shard's loop. */
+    public ReceiptRegistry receipts() {
+        return receipts;
     }
 
     public Tallies tallies() {

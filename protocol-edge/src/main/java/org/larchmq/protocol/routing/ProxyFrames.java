@@ -70,7 +70,8 @@ public final class ProxyFrames {
         RESCHEDULE,
         LEAVE,
         REQUEST_CREDIT,
-        CONTINUE_GROUP
+        CONTINUE_GROUP,
+        SETTLE_RECEIPT
     }
 
     /** From the shard. The ordinals are the frame types: add at the end. */

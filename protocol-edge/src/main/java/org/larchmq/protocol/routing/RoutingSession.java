@@ -270,6 +270,11 @@ public final class RoutingSession extends PartialSession {
                 .forEach((link, own) -> link.call(broker -> broker.seen(own.consumerId(0), own.from(0))));
     }
 
+    /** Passes an outcome to the leader of the other shard that has issued its handle. */
+    public void forward(int requestId, ReceiptRequest outcome) {
+        ReceiptForwarding.forward(links, outcome, answerTo(requestId));
+    }
+
     private static Deliveries one(int consumerId, long sequence) {
         return new Deliveries().of(consumerId, 0).add(sequence, 1);
     }

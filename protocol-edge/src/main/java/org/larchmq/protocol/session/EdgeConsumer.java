@@ -339,6 +339,11 @@ public final class EdgeConsumer {
                 how);
     }
 
+    /** Lets the unsettled deliveries await their outcomes after {@link #close}. */
+    public void keepDeliveriesOnClose() {
+        unsettled.forEach(delivery -> delivery.keepOnClose(true));
+    }
+
     void sessionEnded(boolean isLost) {
         markClosed();
         requeueDeclined();

@@ -26,6 +26,7 @@ import org.larchmq.protocol.edge.ClientIdClaim;
 import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageBuilder;
+import org.larchmq.protocol.routing.ReceiptRequest;
 import org.larchmq.protocol.routing.RoutingSession;
 import org.larchmq.wire.Protocol;
 
@@ -229,6 +230,13 @@ public final class EdgeSession {
         EdgeConsumer browser = new EdgeConsumer(channel, true, listener);
         browser.open((broker, requestId) -> broker.openBrowser(requestId, browser.id(), source), done);
         return browser;
+    }
+
+    /** Passes an outcome to the leader of another shard, which has issued its handle. */
+    public void forward(ReceiptRequest outcome, Consumer<Answer> done) {
+        RoutingSession router = channel.router();
+        if (router == null) channel.later(() -> done.accept(ReceiptRequest.STALE));
+        else request((broker, requestId) -> router.forward(requestId, outcome), done);
     }
 
     /** Answers when all acknowledgements so far are durable. */

@@ -3,12 +3,27 @@ package org.larchmq.protocol.session;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.protocol.edge.ClientConnection;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.routing.ProxySettings;
 
 /** What an {@link EdgeSession} needs of its connection. */
 @NullMarked
-public interface SessionHost extends ClientConnection {
+public interface SessionHost {
+    /** The protocol's name in metrics and listings. */
+    String protocol();
+
+    /** Runs a task now; a failure ends the session. */
+    void run(Runnable task);
+
+    /** Runs a task on the connection's loop, even after the end. Any thread. */
+    void execute(Runnable task);
+
+    /** A call of the session API has thrown. */
+    void failedOnShard(Throwable failure);
+
+    /** Ends the session, and tells the client why. */
+    void fatal(ErrorCode code, String why);
+
     /** False once the connection is being closed. */
     boolean isOpen();
 

@@ -86,7 +86,7 @@ public final class Publisher {
     private Preparation startPreparing(String topic, Address address) {
         Preparation preparation = new Preparation();
         Consumer<Answer> done = answer -> {
-            preparing.remove(topic);
+            if (!preparing.remove(topic, preparation)) return; // see stopPreparing
             preparation.end();
             if (prepared.size() == MAX_REMEMBERED_TOPICS) prepared.clear();
             if (!(answer instanceof Answer.Refused)) prepared.put(topic, address);

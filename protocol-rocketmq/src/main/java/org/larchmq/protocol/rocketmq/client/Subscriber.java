@@ -169,6 +169,12 @@ public final class Subscriber implements EdgeConsumer.Listener {
         closeConsumer(GivenBack.UNSEEN);
     }
 
+    /** Leaves the group. The client can still settle what it has received. */
+    void closeKeepingDeliveries() {
+        if (consumer != null) consumer.keepDeliveriesOnClose();
+        close();
+    }
+
     private void closeConsumer(GivenBack how) {
         EdgeConsumer closing = consumer;
         consumer = null;

@@ -58,6 +58,7 @@ public final class TransactionalMessages {
     private final Checker checker;
     private final Set<String> groups = new HashSet<>(2);
     private final Map<MessageId, Future<?>> unanswered = new HashMap<>(2);
+    private boolean isReachable = true;
 
     public TransactionalMessages(EdgeConnection connection, EdgeSession session, Publisher publisher, Checker checker) {
         this.connection = connection;
@@ -69,7 +70,18 @@ public final class TransactionalMessages {
 
     /** Starts or stops answering the check-backs of a producer group. */
     public void listen(String group, boolean isListening) {
-        if (!(isListening ? groups.add(checkGroup(group)) : groups.remove(group))) return;
+        boolean hasChanged = isListening ? groups.add(checkGroup(group)) : groups.remove(group);
+        if (hasChanged && isReachable) register(group, isListening);
+    }
+
+    /** Sets whether check-backs can reach the client on this connection. If not, the broker asks other sessions. */
+    public void setReachable(boolean reachable) {
+        if (isReachable == reachable) return;
+        isReachable = reachable;
+        groups.forEach(group -> register(group, reachable));
+    }
+
+    private void register(String group, boolean isListening) {
         request(new HalfRequest.Listen(group, isListening), answer -> {
             if (answer instanceof Answer.Refused) groups.remove(group);
         });

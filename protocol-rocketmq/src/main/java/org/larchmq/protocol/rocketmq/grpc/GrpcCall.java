@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.larchmq.protocol.rocketmq.client.Failures;
 import org.larchmq.protocol.rocketmq.client.Reply;
 import org.larchmq.protocol.rocketmq.message.ProtoMessage;
 import org.larchmq.protocol.rocketmq.message.ProtoWriter;
+import org.larchmq.protocol.rocketmq.message.SystemProperties;
 import org.larchmq.protocol.session.MemoryAccount;
 
 /**
@@ -49,6 +51,8 @@ final class GrpcCall implements Reply {
     private @Nullable Consumer<ProtoMessage> handler;
 
     private @Nullable Runnable cancelled;
+    private @Nullable Runnable ended;
+    private String timeout = "";
     private boolean isStreaming;
     private boolean hasResponded;
     private boolean isOver;
@@ -74,6 +78,35 @@ final class GrpcCall implements Reply {
 
     void onCancel(Runnable task) {
         cancelled = task;
+    }
+
+    /** Runs a task when the call is finished or cancelled. */
+    void onEnd(Runnable task) {
+        ended = task;
+    }
+
+    /** Takes the header {@code grpc-timeout}; empty if there is none. */
+    void setTimeout(String header) {
+        timeout = header;
+    }
+
+    /** How long the client waits for the response; {@link Long#MAX_VALUE} without a deadline. */
+    long timeoutMillis() {
+        return parseTimeout(timeout);
+    }
+
+    static long parseTimeout(String header) {
+        if (header.isEmpty()) return Long.MAX_VALUE;
+        TimeUnit unit = switch (header.charAt(header.length() - 1)) {
+            case 'H' -> TimeUnit.HOURS;
+            case 'M' -> TimeUnit.MINUTES;
+            case 'S' -> TimeUnit.SECONDS;
+            case 'm' -> TimeUnit.MILLISECONDS;
+            case 'u' -> TimeUnit.MICROSECONDS;
+            case 'n' -> TimeUnit.NANOSECONDS;
+            default -> throw ProtocolException.malformed("grpc-timeout must end with one of H, M, S, m, u and n");
+        };
+        return unit.toMillis(SystemProperties.number("grpc-timeout", header.substring(0, header.length() - 1)));
     }
 
     boolean isOver() {
@@ -160,13 +193,9 @@ final class GrpcCall implements Reply {
         respond(Status.OK.response());
     }
 
-    void fail(Status status, ErrorCode code, String why) {
-        respond(status.response(Failures.text(new Answer.Refused(code, why))));
-    }
-
     @Override
     public void refuse(Answer.Refused why) {
-        fail(Status.of(why.code()), why.code(), why.why());
+        respond(Status.of(why.code()).response(Failures.text(why)));
     }
 
     void finish() {
@@ -197,5 +226,6 @@ final class GrpcCall implements Reply {
         isOver = true;
         handler = null;
         discardRequest();
+        if (ended != null) ended.run();
     }
 }

@@ -48,6 +48,8 @@ final class GrpcMessages {
             DEAD_LETTER_TOPIC = 1,
             DEAD_LETTER_ID = 2;
     private static final int IDENTITY = 1, GZIP = 2;
+    /** The first byte of a gzip stream, and of no zlib stream. */
+    private static final byte GZIP_MAGIC = 0x1F;
     /** The SDKs format CRC-32 in three ways, and treat a mismatch as corruption. */
     private static final int MD5 = 2;
 
@@ -74,14 +76,16 @@ final class GrpcMessages {
         decodeSystemProperties(system, properties);
         if (sizeBytes(properties) > SystemProperties.MAX_BYTES)
             throw ProtocolException.malformed("the tag, keys and properties exceed 32 KiB; move data into the body");
+        ByteBuffer body = message.bytes(BODY);
         BodyEncoding encoding = switch ((int) system.number(ENCODING)) {
             case 0, IDENTITY -> BodyEncoding.IDENTITY;
-            case GZIP -> BodyEncoding.GZIP;
+            // The C++ SDK labels zlib as GZIP.
+            case GZIP -> body.hasRemaining() && body.get(0) == GZIP_MAGIC ? BodyEncoding.GZIP : BodyEncoding.ZLIB;
             default -> throw new ProtocolException(ErrorCode.UNSUPPORTED, "the body encoding must be IDENTITY or GZIP");
         };
         return new RocketMessage(
                 properties,
-                encoding.decode(message.bytes(BODY), maxBodyBytes),
+                encoding.decode(body, maxBodyBytes),
                 0,
                 RocketMessage.NO_QUEUE,
                 ByteBuffer.allocate(0),

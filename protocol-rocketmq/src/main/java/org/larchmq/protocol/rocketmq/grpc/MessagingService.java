@@ -62,12 +62,14 @@ final class MessagingService {
                     key,
                     absent -> new GrpcClient(
                             connection,
-                            connection.openSession(
+                            connection.openDetachableSession(
                                     caller,
                                     "RocketMQ " + header(headers, "x-mq-language") + " "
                                             + header(headers, "x-mq-client-version")),
+                            Sdk.of(header(headers, "x-mq-language")),
                             settings,
                             beforeFlush));
+            call.setTimeout(header(headers, "grpc-timeout"));
             call.onRequest(method.equals("Telemetry"), request -> {
                 client.checkActive();
                 if (method.equals("NotifyClientTermination")) terminate(key, client, call);
@@ -81,10 +83,10 @@ final class MessagingService {
             case "SendMessage" -> client.producer().send(request, call);
             case "EndTransaction" -> client.producer().endTransaction(request, call);
             case "RecallMessage" -> client.producer().recall(request, call);
-            case "ReceiveMessage" -> client.receive(request, call);
-            case "AckMessage" -> client.receipts().acknowledge(request, call);
-            case "ChangeInvisibleDuration" -> client.receipts().changeInvisibleDuration(request, call);
-            case "ForwardMessageToDeadLetterQueue" -> client.receipts().deadLetter(request, call);
+            case "ReceiveMessage" -> client.consumer().receive(request, call);
+            case "AckMessage" -> client.consumer().acknowledge(request, call);
+            case "ChangeInvisibleDuration" -> client.consumer().changeInvisibleDuration(request, call);
+            case "ForwardMessageToDeadLetterQueue" -> client.consumer().deadLetter(request, call);
             case "QueryRoute" -> client.queryRoute(request, call);
             case "QueryAssignment" -> call.respond(Routes.assignment(request));
             case "Telemetry" -> client.telemetry(request, call);

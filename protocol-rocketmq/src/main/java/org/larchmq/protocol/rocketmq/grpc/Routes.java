@@ -17,11 +17,14 @@ final class Routes {
     private static final int PERMISSION = 3, BROKER = 4, ACCEPTED_TYPES = 5, BROKER_NAME = 1, BROKER_ENDPOINTS = 3;
 
     private static final int READ_WRITE = 4;
+    private static final byte PRIORITY_TYPE = 6;
 
     private Routes() {}
 
-    static ProtoWriter route(ProtoMessage request) {
-        return Status.OK.response().message(RESULTS, queue(request, ROUTE_ENDPOINTS));
+    static ProtoWriter route(ProtoMessage request, Sdk sdk) {
+        ProtoWriter queue = queue(request, ROUTE_ENDPOINTS);
+        if (sdk.needsPriorityInRoutes()) queue.bytes(ACCEPTED_TYPES, ByteBuffer.wrap(new byte[] {PRIORITY_TYPE}));
+        return Status.OK.response().message(RESULTS, queue);
     }
 
     static ProtoWriter assignment(ProtoMessage request) {
@@ -31,7 +34,6 @@ final class Routes {
     }
 
     private static ProtoWriter queue(ProtoMessage request, int endpointsField) {
-        // PRIORITY is left out, because older SDKs fail on a type that they do not know.
         byte[] types = {GrpcMessages.NORMAL, GrpcMessages.FIFO, GrpcMessages.DELAY, GrpcMessages.TRANSACTION};
         return new ProtoWriter()
                 .bytes(TOPIC, request.bytes(TOPIC))

@@ -2,6 +2,9 @@ package org.larchmq.protocol.rocketmq.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +20,6 @@ import org.larchmq.message.ProtocolException;
  */
 @NullMarked
 public final class ProtoMessage {
-    static final int VARINT = 0, FIXED64 = 1, DELIMITED = 2, FIXED32 = 5;
     private static final int MAX_FIELDS = 4096;
     /** The range of {@code google.protobuf.Duration}, which includes that of {@code Timestamp}. */
     private static final long MAX_SECONDS = 315_576_000_000L;
@@ -31,36 +33,32 @@ public final class ProtoMessage {
     /** @param encoded backed by an array, which is not copied */
     public ProtoMessage(ByteBuffer encoded) {
         bytes = encoded.slice();
-        while (bytes.hasRemaining()) {
-            long tag = readVarint();
-            if (end == 2 * MAX_FIELDS) throw malformed("more than " + MAX_FIELDS + " fields");
-            if (end == fields.length) fields = Arrays.copyOf(fields, 2 * end);
-            fields[end++] = tag;
-            fields[end++] = switch ((int) (tag & 7)) {
-                case VARINT -> readVarint();
-                case FIXED64 -> skip(Long.BYTES);
-                case DELIMITED -> skip(readVarint());
-                case FIXED32 -> skip(Integer.BYTES);
-                default -> throw malformed("the wire type " + (tag & 7));
-            };
+        CodedInputStream in = CodedInputStream.newInstance(bytes.array(), bytes.arrayOffset(), bytes.remaining());
+        try {
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (end == 2 * MAX_FIELDS) throw malformed("more than " + MAX_FIELDS + " fields");
+                if (end == fields.length) fields = Arrays.copyOf(fields, 2 * end);
+                fields[end++] = Integer.toUnsignedLong(tag);
+                fields[end++] = readValue(in, WireFormat.getTagWireType(tag));
+            }
+        } catch (IOException e) {
+            throw ProtocolException.malformed("a protobuf message is malformed: " + e.getMessage());
         }
     }
 
-    private long readVarint() {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE && bytes.hasRemaining(); shift += 7) {
-            byte next = bytes.get();
-            value |= (long) (next & 0x7F) << shift;
-            if (next >= 0) return value;
-        }
-        throw malformed("an incomplete varint");
-    }
-
-    private long skip(long length) {
-        if (length < 0 || length > bytes.remaining()) throw malformed("a field that exceeds it");
-        int at = bytes.position();
-        bytes.position(at + (int) length);
-        return ((long) at << 32) | length;
+    private static long readValue(CodedInputStream in, int type) throws IOException {
+        return switch (type) {
+            case WireFormat.WIRETYPE_VARINT -> in.readInt64();
+            case WireFormat.WIRETYPE_FIXED64 -> in.readFixed64();
+            case WireFormat.WIRETYPE_FIXED32 -> in.readFixed32();
+            case WireFormat.WIRETYPE_LENGTH_DELIMITED -> {
+                int length = in.readRawVarint32();
+                long position = in.getTotalBytesRead();
+                in.skipRawBytes(length);
+                yield (position << 32) | length;
+            }
+            default -> throw malformed("the wire type " + type);
+        };
     }
 
     private static ProtocolException malformed(String what) {
@@ -80,7 +78,7 @@ public final class ProtoMessage {
     }
 
     private ByteBuffer bytesAt(int index) {
-        long range = valueAt(index, DELIMITED);
+        long range = valueAt(index, WireFormat.WIRETYPE_LENGTH_DELIMITED);
         return bytes.slice((int) (range >>> 32), (int) range);
     }
 
@@ -89,7 +87,7 @@ public final class ProtoMessage {
     }
 
     public long number(int field) {
-        return valueAt(indexOf(field), VARINT);
+        return valueAt(indexOf(field), WireFormat.WIRETYPE_VARINT);
     }
 
     public ByteBuffer bytes(int field) {

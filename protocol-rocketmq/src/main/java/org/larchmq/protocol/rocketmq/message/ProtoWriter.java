@@ -2,6 +2,7 @@ package org.larchmq.protocol.rocketmq.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.WireFormat;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +25,17 @@ public final class ProtoWriter {
     }
 
     public ProtoWriter number(int field, long value) {
-        return tag(field, ProtoMessage.VARINT).varint(value);
+        return tag(field, WireFormat.WIRETYPE_VARINT).varint(value);
     }
 
     public ProtoWriter floating(int field, float value) {
-        tag(field, ProtoMessage.FIXED32);
+        tag(field, WireFormat.WIRETYPE_FIXED32);
         out.putInt(Integer.reverseBytes(Float.floatToIntBits(value)));
         return this;
     }
 
     public ProtoWriter bytes(int field, ByteBuffer value) {
-        tag(field, ProtoMessage.DELIMITED).varint(value.remaining());
+        tag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED).varint(value.remaining());
         out.putBytes(value.array(), value.arrayOffset() + value.position(), value.remaining());
         return this;
     }

@@ -1,5 +1,6 @@
 package org.larchmq.protocol.rocketmq.grpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.larchmq.protocol.rocketmq.grpc.RawGrpcClient.framed;
 import static org.larchmq.protocol.rocketmq.grpc.RawGrpcClient.resource;
@@ -8,13 +9,19 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.protocol.rocketmq.Mutations;
@@ -33,11 +40,6 @@ class GrpcTest extends RocketBroker {
 
     private void send(String body) {
         client.send(body, Map.of(), new ProtoWriter());
-    }
-
-    private static ProtoWriter acknowledgement(ProtoMessage message) {
-        return new ProtoWriter()
-                .message(3, new ProtoWriter().string(2, message.message(3).string(GrpcMessages.RECEIPT_HANDLE)));
     }
 
     @Test
@@ -78,8 +80,8 @@ class GrpcTest extends RocketBroker {
         ProtoMessage lost = client.receive("attempt");
         ProtoMessage repeated = client.receive("attempt");
         assertThat(repeated.string(4)).isEqualTo("a");
-        assertThat(client.status("AckMessage", acknowledgement(lost))).isEqualTo(40_013);
-        assertThat(client.status("AckMessage", acknowledgement(repeated))).isEqualTo(20_000);
+        assertThat(client.acknowledge(lost)).isEqualTo(40_013);
+        assertThat(client.acknowledge(repeated)).isEqualTo(20_000);
     }
 
     @Test
@@ -88,7 +90,87 @@ class GrpcTest extends RocketBroker {
         ProtoMessage earlier = client.receive("");
         assertThat(client.status("NotifyClientTermination", new ProtoWriter())).isEqualTo(20_000);
         assertThat(client.receive("").string(4)).isEqualTo("a");
-        assertThat(client.status("AckMessage", acknowledgement(earlier))).isEqualTo(40_013);
+        assertThat(client.acknowledge(earlier)).isEqualTo(40_013);
+    }
+
+    @Test
+    void responseToAReceiveEndsWithItsDeliveryTime() {
+        send("a");
+        List<ProtoMessage> stream = client.call("ReceiveMessage", framed(client.receiveRequest("")));
+        assertThat(stream).hasSize(3);
+        assertThat(stream.get(2).millis(3))
+                .isGreaterThanOrEqualTo(stream.get(1).message(2).message(3).millis(9));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void bodyLabelledGzipMayBeGzipOrZlib(boolean isZlib) throws IOException {
+        topic += isZlib;
+        connect();
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = isZlib ? new DeflaterOutputStream(compressed) : new GZIPOutputStream(compressed)) {
+            out.write("plain".getBytes(UTF_8));
+        }
+        ProtoWriter message = client.message("", Map.of(), new ProtoWriter().number(5, 2))
+                .bytes(4, ByteBuffer.wrap(compressed.toByteArray()));
+        assertThat(client.status("SendMessage", new ProtoWriter().message(1, message)))
+                .isEqualTo(20_000);
+        assertThat(client.receive("").string(4)).isEqualTo("plain");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Java 5.0.3, , 30000000u, 20000, 20000",
+        "Go, , 8000m, 3000, 6500",
+        "C++, , 1M, 3000, 58500",
+        "Rust, 40000, 40S, 3000, 39000",
+        "Python, 5000, 8S, 3000, 5000",
+        "without a deadline, 5000, '', 3000, 5000"
+    })
+    void pollLastsAsLongAsTheClientWaits(String sdk, Long stated, String deadline, long requestTimeout, long expected) {
+        ProtoWriter request = stated == null ? new ProtoWriter() : new ProtoWriter().millis(7, stated);
+        assertThat(ConsumerCalls.pollingMillis(
+                        new ProtoMessage(request.toBuffer()), GrpcCall.parseTimeout(deadline), requestTimeout))
+                .as(sdk)
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PYTHON, 20000", "RUST, 20000", "GOLANG, 40013"})
+    void staleHandleIsRefusedUnlessThatStallsAPushConsumer(String language, long forPush) throws IOException {
+        topic += language;
+        connect();
+        client.with("x-mq-language", language);
+        send("a");
+        ProtoMessage pushed = client.receive("");
+        assertThat(client.changeInvisibleDuration(pushed, 0)).isEqualTo(20_000);
+        ProtoMessage expired = client.receive(1);
+        client.receive("");
+        assertThat(client.acknowledge(pushed)).isEqualTo(forPush);
+        assertThat(client.changeInvisibleDuration(pushed, 0)).isEqualTo(forPush);
+        assertThat(client.acknowledge(expired)).isEqualTo(40_013);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PYTHON, true", "JAVA, false"})
+    void onlyPythonIsToldOfPriorityMessages(String language, boolean isTold) {
+        ProtoMessage route = client.with("x-mq-language", language)
+                .call("QueryRoute", framed(new ProtoWriter().message(1, resource(topic))))
+                .get(0);
+        assertThat(route.message(2).repeated(5).contains(ByteBuffer.wrap(new byte[] {6})))
+                .isEqualTo(isTold);
+    }
+
+    @Test
+    void consumerIsToldRocketMqsRetryPolicy() {
+        ProtoWriter settings = new ProtoWriter().message(6, new ProtoWriter().message(1, resource("grpc")));
+        ProtoMessage answer = client.call("Telemetry", framed(new ProtoWriter().message(2, settings)))
+                .get(0);
+        ProtoMessage policy = answer.message(2).message(3);
+        assertThat(policy.number(1)).isEqualTo(17);
+        assertThat(policy.message(3).repeated(1))
+                .map(delay -> new ProtoMessage(delay).number(1))
+                .startsWith(1L, 5L, 10L, 30L, 60L);
     }
 
     @Test
@@ -99,6 +181,19 @@ class GrpcTest extends RocketBroker {
         assertThat(client.status("SendMessage", batch)).isEqualTo(40_000);
         send("next");
         assertThat(client.receive("").string(4)).isEqualTo("next");
+    }
+
+    @Test
+    @Tag("slow")
+    void checkBackGoesToTheConnectionWithTheTelemetryStream() throws IOException {
+        ProtoWriter half = new ProtoWriter()
+                .message(1, client.message("a", Map.of(), new ProtoWriter().number(6, GrpcMessages.TRANSACTION)));
+        RawGrpcClient telemetry = grpc();
+        ProtoWriter settings = new ProtoWriter().message(5, new ProtoWriter().message(1, resource(topic)));
+        telemetry.start("Telemetry", framed(new ProtoWriter().message(2, settings)), false);
+        telemetry.read(false);
+        String id = client.call("SendMessage", framed(half)).get(0).message(2).string(3);
+        assertThat(telemetry.read(false).get(0).message(5).string(2)).isEqualTo(id);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.larchmq.message.ByteReader;
@@ -31,6 +32,7 @@ public final class RawGrpcClient {
 
     private final Socket socket;
     private final String topic;
+    private final Map<String, String> headers = new HashMap<>();
     private int stream;
 
     public RawGrpcClient(Socket socket, String topic) throws IOException {
@@ -65,24 +67,39 @@ public final class RawGrpcClient {
                 .array();
     }
 
+    /** Adds a header, of less than 255 bytes, to all later calls. */
+    public RawGrpcClient with(String name, String value) {
+        headers.put(name, value);
+        return this;
+    }
+
     void start(String method, byte[] data) {
+        start(method, data, true);
+    }
+
+    void start(String method, byte[] data, boolean isLast) {
         stream += 2;
-        byte[] path = ("/apache.rocketmq.v2.MessagingService/" + method).getBytes(UTF_8);
-        // HPACK: POST, http, and a literal path
-        write(
-                HEADERS,
-                END_HEADERS,
-                new ByteWriter(64)
-                        .putByte(0x83)
-                        .putByte(0x86)
-                        .putByte(4)
-                        .putByte(path.length)
-                        .putBytes(path)
-                        .toByteArray());
+        // HPACK: POST, http, a literal path, and literal headers
+        ByteWriter block = new ByteWriter(64).putByte(0x83).putByte(0x86).putByte(4);
+        literal(block, "/apache.rocketmq.v2.MessagingService/" + method);
+        headers.forEach((name, value) -> literal(literal(block.putByte(0), name), value));
+        write(HEADERS, END_HEADERS, block.toByteArray());
         int from = 0;
         for (; data.length - from > MAX_FRAME_BYTES; from += MAX_FRAME_BYTES)
             write(DATA, 0, Arrays.copyOfRange(data, from, from + MAX_FRAME_BYTES));
-        write(DATA, END_STREAM, Arrays.copyOfRange(data, from, data.length));
+        write(DATA, isLast ? END_STREAM : 0, Arrays.copyOfRange(data, from, data.length));
+    }
+
+    private static ByteWriter literal(ByteWriter block, String ascii) {
+        block.putByte(Math.min(127, ascii.length()));
+        if (ascii.length() >= 127) block.putByte(ascii.length() - 127);
+        return block.putBytes(ascii.getBytes(UTF_8));
+    }
+
+    /** Returns once the broker has closed its end too. */
+    public void disconnect() throws IOException {
+        socket.shutdownOutput();
+        socket.getInputStream().readAllBytes();
     }
 
     void cancel() {
@@ -91,6 +108,11 @@ public final class RawGrpcClient {
 
     List<ProtoMessage> call(String method, byte[] data) {
         start(method, data);
+        return read(true);
+    }
+
+    /** Reads the latest call's responses, up to its end or only from its next frame of data. */
+    List<ProtoMessage> read(boolean untilEnd) {
         ByteWriter received = new ByteWriter(256);
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -100,7 +122,7 @@ public final class RawGrpcClient {
                 boolean isOwn = in.readInt() == stream;
                 byte[] payload = in.readNBytes(lengthAndType >>> 8);
                 if (isOwn && (lengthAndType & 0xFF) == DATA) received.putBytes(payload);
-                isOver = isOwn && (flags & END_STREAM) != 0;
+                isOver = (isOwn && (flags & END_STREAM) != 0) || (!untilEnd && received.size() > 0);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -150,6 +172,27 @@ public final class RawGrpcClient {
                 .number(6, 1)
                 .millis(7, 20_000)
                 .string(8, attemptId);
+    }
+
+    /** Receives as a simple consumer. */
+    public ProtoMessage receive(long invisibleMillis) {
+        ProtoWriter request = receiveRequest("").number(6, 0).millis(5, invisibleMillis);
+        return call("ReceiveMessage", framed(request)).get(1).message(2);
+    }
+
+    static String handle(ProtoMessage message) {
+        return message.message(3).string(GrpcMessages.RECEIPT_HANDLE);
+    }
+
+    /** Returns the status code. */
+    public long acknowledge(ProtoMessage message) {
+        return status("AckMessage", new ProtoWriter().message(3, new ProtoWriter().string(2, handle(message))));
+    }
+
+    /** Returns the status code. */
+    public long changeInvisibleDuration(ProtoMessage message, long millis) {
+        ProtoWriter request = new ProtoWriter().string(3, handle(message)).millis(4, millis);
+        return status("ChangeInvisibleDuration", request);
     }
 
     public ProtoMessage receive(String attemptId) {
