@@ -18,15 +18,16 @@ public final class ImplicitGroup {
 
     /** Returns the name under which an encoded message's implicit group is hashed and listed. */
     public static String nameOf(ByteBuffer message, int at) {
-        return "$queue-" + queueId(message, at);
+        return "$queue-" + queueId(message, at, 0);
     }
 
-    private static int queueId(ByteBuffer message, int at) {
+    /** Returns the queue number of an encoded message, or {@code otherwise} if it has none. */
+    public static int queueId(ByteBuffer message, int at, int otherwise) {
         ByteReader in = new ByteReader();
         try {
-            return Values.findProperty(message, at, NAME, in) && in.getUnsignedByte() == Values.INT ? in.getInt() : 0;
+            return Values.findProperty(message, at, NAME, in) && in.getUnsignedByte() == Values.INT ? in.getInt() : otherwise;
         } catch (ProtocolException malformed) {
-            return 0;
+            return otherwise;
         }
     }
 }

@@ -25,6 +25,7 @@ public final class BatchWriter {
     private final BatchDelay batchDelay;
 
     private CommitCycle cycle;
+    private Runnable completeBatch = () -> {};
     private int flushes; // under way, as far as the loop has been told
     private boolean flushWanted;
     private boolean lazyFlushScheduled;
@@ -53,6 +54,11 @@ public final class BatchWriter {
         cycle = owner;
     }
 
+    /** Sets what may append the last entries of each batch. */
+    public void beforeEachBatch(Runnable task) {
+        completeBatch = task;
+    }
+
     /** How many batches have ended. */
     long batches() {
         return batches;
@@ -76,6 +82,7 @@ public final class BatchWriter {
             if (!flushEachBatch && log.writtenOffset() > log.flushedOffset()) flushLater();
             return;
         }
+        completeBatch.run();
         if (log.endOffset() > log.writtenOffset()) {
             log.write();
             ledger.written();

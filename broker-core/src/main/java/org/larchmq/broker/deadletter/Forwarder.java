@@ -213,6 +213,15 @@ public final class Forwarder {
         return true;
     }
 
+    /** Moves a message to the end of its topic, for its subscription alone; false when it is gone. */
+    public boolean requeueAtEnd(WaitingMessage message) {
+        StoredPayload stored = read(message);
+        if (stored == null) return false;
+        int subscriptionId = message.subscription().id();
+        forward(message, stored, new Target(message.destination(), subscriptionId), subscriptionId, trailAfterMove(message, stored));
+        return true;
+    }
+
     private Trail trailAfterMove(WaitingMessage message, StoredPayload stored) {
         Trail before = trailOf(message, stored);
         Destination from = message.destination();

@@ -22,8 +22,13 @@ public final class Pauses {
         isHeld = condition;
     }
 
+    /** @param subscription null for a reader that has none */
+    public boolean holdsBack(Destination destination, Subscription subscription) {
+        return rules.isPaused(destination) || subscription != null && isHeld.test(subscription);
+    }
+
     boolean holdsBack(Feed feed) {
-        if (!rules.isPaused(feed.subscription().destination()) && !isHeld.test(feed.subscription())) return false;
+        if (!holdsBack(feed.subscription().destination(), feed.subscription())) return false;
         if (!feed.subscription().isGone()) heldBack.put(feed.subscription(), feed);
         return true;
     }

@@ -1,8 +1,10 @@
 package org.larchmq.broker.door;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
@@ -86,6 +88,11 @@ public final class Door implements BrokerDoor {
     @Override
     public Routes routes() {
         return rooms.topology().ownership().published();
+    }
+
+    @Override
+    public void queueLayout(String topic, Consumer<Answer> done) {
+        done.accept(rooms.positions().layout(topic));
     }
 
     @Override

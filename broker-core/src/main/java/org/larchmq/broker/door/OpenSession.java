@@ -9,6 +9,7 @@ import org.larchmq.broker.find.ClientFinds;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.ownership.SessionRoutes;
+import org.larchmq.broker.position.SessionPositions;
 import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.SessionSends;
@@ -23,6 +24,7 @@ import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.subscription.SessionSubscriptions;
@@ -60,6 +62,7 @@ public final class OpenSession implements BrokerSession {
     private final Branches branches;
     private final CrossShardTransactions crossShard;
     private final Halves halves;
+    private final SessionPositions positions;
 
     OpenSession(Rooms rooms, Sessions sessions, Client client) {
         this.sessions = sessions;
@@ -81,6 +84,7 @@ public final class OpenSession implements BrokerSession {
         this.branches = rooms.branches();
         this.crossShard = rooms.crossShard();
         this.halves = rooms.halves();
+        this.positions = new SessionPositions(rooms.positions(), client, destinations);
     }
 
     @Override
@@ -255,6 +259,13 @@ public final class OpenSession implements BrokerSession {
         long before = begin();
         if (!subscriptions.unsubscribe(requestId, subscription, isGlobal))
             consumers.unsubscribe(requestId, subscription, isGlobal);
+        end(before);
+    }
+
+    @Override
+    public void positions(int requestId, PositionRequest request) {
+        long before = begin();
+        positions.handle(requestId, request);
         end(before);
     }
 
@@ -458,6 +469,7 @@ public final class OpenSession implements BrokerSession {
     public void writable() {
         client.output().resume();
         consumers.writable();
+        positions.writable();
         cycle.schedule();
     }
 

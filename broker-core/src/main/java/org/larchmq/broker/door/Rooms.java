@@ -7,6 +7,7 @@ import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.SettingChanges;
+import org.larchmq.broker.position.Positions;
 import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.Sends;
@@ -32,4 +33,5 @@ public record Rooms(
         Scheduling scheduling,
         SeekHandler seeks,
         Finder finder,
-        ClientFinds finds) {}
+        ClientFinds finds,
+        Positions positions) {}

@@ -6,6 +6,7 @@ public enum OpenObject {
     DESTINATION("opened destinations", 160),
     /** The estimate includes a subscription that ends with the consumer. */
     CONSUMER("consumers and browsers", 3072),
+    POSITION_REQUEST("pending pulls and commits", 1024),
     HALF_GROUP("groups of half messages", 384),
     /** Work for a branch of a distributed transaction, which may outlive the branch. */
     BRANCH_WORK("open transactions", 512);

@@ -23,6 +23,7 @@ public sealed interface Entry
                 HalfEntry,
                 OutcomeEntry,
                 DeduplicationEntry,
+                PositionEntry,
                 RetentionEntry,
                 ShardEntry,
                 SettingEntry {

@@ -34,6 +34,7 @@ public final class EntryKinds {
                         OutcomeEntry.KINDS,
                         DeduplicationEntry.KINDS,
                         RetentionEntry.KINDS,
+                        PositionEntry.KINDS,
                         ShardEntry.KINDS,
                         SettingEntry.KINDS)
                 .forEach(ALL::addAll);

@@ -81,6 +81,11 @@ public final class DestinationPolicy {
         return (T) values.get(setting);
     }
 
+    /** The value of a setting for a destination that need not exist here. */
+    public <T> T of(boolean isTopic, String name, DestinationSetting<T> setting) {
+        return setting.read(texts(explain(isTopic, name)).get(setting.name()));
+    }
+
     /** Whether a rule that matches the destination has the setting, as opposed to a broker-wide value. */
     public boolean hasRule(Destination destination, DestinationSetting<?> setting) {
         catchUp();
@@ -197,9 +202,7 @@ public final class DestinationPolicy {
 
     /** Like {@link #isPaused(Destination)}, for a destination that need not exist here. */
     public boolean isPaused(boolean isTopic, String name) {
-        return explain(isTopic, name).stream()
-                .anyMatch(each ->
-                        each.setting == DestinationSettings.PAUSED && DestinationSettings.PAUSED.read(each.text));
+        return of(isTopic, name, DestinationSettings.PAUSED);
     }
 
     /** Whether a destination is paused. Asked for each turn of delivery, so it looks nothing up while nothing is paused. */

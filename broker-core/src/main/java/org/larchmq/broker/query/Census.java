@@ -5,10 +5,12 @@ import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.KeyCounts;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Peak;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 
@@ -62,7 +64,8 @@ public final class Census {
                     tally.lag,
                     tally.oldest,
                     tally.heldOrBlockedKeys,
-                    tally.keyWarning);
+                    tally.keyWarning,
+                    tally.staleGroup);
             lastNanos = shard.clock().nanoTime();
             lastOccupied = tally.occupied;
             return last;
@@ -83,6 +86,7 @@ public final class Census {
         private Peak oldest = Peak.NONE;
         private long heldOrBlockedKeys;
         private String keyWarning = "";
+        private String staleGroup = "";
 
         void add(Destination destination) {
             if (destination.isTopic()) topics++;
@@ -101,9 +105,18 @@ public final class Census {
             }
             lag = higher(lag, destination, waiting);
             for (Subscription each : destination.subscriptions()) {
-                oldest = higher(oldest, destination, ages.seconds(each, (turn + occupied++) % turns == 0));
+                long seconds = ages.seconds(each, (turn + occupied++) % turns == 0);
+                oldest = higher(oldest, destination, seconds);
+                if (staleGroup.isEmpty() && isStaleGroup(each, seconds)) staleGroup = each.terms().name();
             }
         }
+    }
+
+    /** Brokers below feature level 3 cannot read the check that reports it. */
+    private boolean isStaleGroup(Subscription subscription, long ageSeconds) {
+        return subscription.isGroup()
+                && shard.journal().supports(FeatureLevel.V3)
+                && TimeUnit.SECONDS.toMillis(ageSeconds) > policy.of(subscription.destination(), DestinationSettings.RETENTION_TIME);
     }
 
     private static String atKeyLimit(Destination destination) {

@@ -70,8 +70,8 @@ public final class MessageWriter {
     }
 
     /** If a crash lost a message but kept its id, the resend would be dropped. */
-    private static boolean isVolatile(MessageRef message, Fingerprint id) {
-        return id == null && !message.isPersistent();
+    private static boolean isVolatile(Destination destination, MessageRef message, Fingerprint id) {
+        return id == null && !message.isPersistent() && (destination == null || !destination.logsAllMessages());
     }
 
     /** Stores a message at the end of its queue or topic. */
@@ -81,7 +81,7 @@ public final class MessageWriter {
         boolean hasNoLocal = destination.hasNoLocalSubscriptions()
                 || state.patterns().anyMatching(destination, Destination::hasNoLocalSubscriptions);
         String publisher = hasNoLocal ? client.publisher() : null;
-        stored.set(destination.id(), 0, queueOffset, isVolatile(message, id), publisher, message)
+        stored.set(destination.id(), 0, queueOffset, isVolatile(destination, message, id), publisher, message)
                 .withFingerprint(id);
         append(client, stored.withFanOut(state.patterns().fanOut(destination, priority)));
         reserveDelivery(destination, priority);
@@ -113,7 +113,7 @@ public final class MessageWriter {
     /** Stores a message that becomes visible at its delivery time. */
     private void storeDelayed(Client client, Destination destination, MessageRef message, Fingerprint id) {
         String publisher = publisherLater(client, destination);
-        stored.set(destination.id(), 0, MessageEntry.DELAYED, isVolatile(message, id), publisher, message)
+        stored.set(destination.id(), 0, MessageEntry.DELAYED, isVolatile(destination, message, id), publisher, message)
                 .withFingerprint(id);
         append(client, stored.withFanOut(state.patterns().deferredFanOut(destination)));
     }
@@ -144,7 +144,7 @@ public final class MessageWriter {
         long place = isDelayed(message) ? MessageEntry.DELAYED : MessageEntry.IN_TRANSACTION;
         Destination target = state.destination(destination);
         Fingerprint id = idOf(target, message);
-        stored.set(destination, transactionId, place, isVolatile(message, id), publisherLater(client, target), message)
+        stored.set(destination, transactionId, place, isVolatile(target, message, id), publisherLater(client, target), message)
                 .withFingerprint(id);
         append(stored.withFanOut(state.patterns().deferredFanOut(target)));
     }

@@ -3,7 +3,9 @@ package org.larchmq.broker.send;
 import java.nio.ByteBuffer;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.ownership.SessionRoutes;
+import org.larchmq.broker.position.PositionReceipts;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
@@ -56,7 +58,7 @@ public final class SessionSends {
         client.countSent();
         Fingerprint id = writer.idOf(destination, message);
         boolean delayed = writer.isDelayed(message);
-        boolean mustBeLogged = id != null || delayed || message.isLarge();
+        boolean mustBeLogged = id != null || delayed || message.isLarge() || !message.isPersistent() && destination.logsAllMessages();
         // A duplicate also waits for the commit: its original may not be durable yet.
         boolean survives = id != null || message.isPersistent() && (mustBeLogged || state.isLogged(destination));
         if (!mustBeLogged && !survives && isKeptInMemory(destination, message)) {
@@ -69,12 +71,18 @@ public final class SessionSends {
             output.refused(sendSequence, code, Admission.DISK_FULL);
             return;
         }
+        FirstOffset next = survives && client.wantsPositions() ? nextRow(destination, message) : null;
         if (!mustBeLogged && survives && isUnwanted(destination, message)) writer.discard(client, destination, message);
         else writer.store(client, destination, message, id, delayed);
+        if (next != null) PositionReceipts.sendWhenCommitted(sends.shard, client, sendSequence, next);
         if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
         cycle.schedule();
+    }
+
+    private FirstOffset nextRow(Destination destination, MessageRef message) {
+        return new FirstOffset(destination.id(), message.priority(), state.nextQueueOffset(destination.id(), message.priority()));
     }
 
     private boolean isUnwanted(Destination destination, MessageRef message) {

@@ -1,6 +1,7 @@
 package org.larchmq.broker.session;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.routing.Routes;
 
@@ -43,6 +44,12 @@ public interface BrokerDoor {
 
     /** The routes that clients are told. */
     Routes routes();
+
+    /**
+     * Answers a topic's {@link PositionAnswer.Layout}, possibly within the call, or refuses if the topic is missing and would not be
+     * created. It needs no session, because RocketMQ clients need not log in to a name server.
+     */
+    void queueLayout(String topic, Consumer<Answer> done);
 
     /** The name of this shard. */
     String shard();

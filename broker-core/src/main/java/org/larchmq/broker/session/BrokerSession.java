@@ -168,6 +168,9 @@ public interface BrokerSession {
     /** Looks up a durable subscription, and answers {@link Answer.SubscriptionFound}. */
     void findSubscription(int requestId, String subscription, boolean isGlobal);
 
+    /** Reads a topic by position, or moves a group's offset. */
+    void positions(int requestId, PositionRequest request);
+
     // ---- shards
 
     /**

@@ -22,6 +22,7 @@ public final class Client {
     private String protocol = NATIVE_PROTOCOL;
     private long sent;
     private boolean usesCredit;
+    private boolean wantsPositions;
 
     /**
      * @param number        increasing, since the broker was started
@@ -77,6 +78,15 @@ public final class Client {
 
     public void useCredit() {
         usesCredit = true;
+    }
+
+    /** Whether it is told the positions of its messages; see {@link SessionOutput#positioned}. */
+    public boolean wantsPositions() {
+        return wantsPositions;
+    }
+
+    public void wantPositions() {
+        wantsPositions = true;
     }
 
     /** Gives the client an id. To be called once at most, after the id was taken in {@link ClientIds}. */

@@ -65,7 +65,9 @@ public record ConsumerRequest(
         /** At the end if the topic has another durable subscription and no longer retains its first message; otherwise as {@link #EARLIEST}. */
         AUTO,
         /** Only joins the existing group, and leaves its selector as it is. For a consumer that follows its topic to a shard. */
-        EXISTING
+        EXISTING,
+        /** Like {@link #EARLIEST}, but without an offset in any queue, so that its consumers choose; see {@link PositionRequest}. */
+        POSITIONS
     }
 
     /**

@@ -50,7 +50,13 @@ public sealed interface PositionAnswer extends Answer {
      *
      * @param next where the following read starts
      */
-    record Batch(Status status, List<Message> messages, long next, long min, long max) implements PositionAnswer {}
+    record Batch(Status status, List<Message> messages, long next, long min, long max) implements PositionAnswer {
+        public int sizeBytes() {
+            int bytes = 0;
+            for (Message message : messages) bytes += message.sizeBytes();
+            return bytes;
+        }
+    }
 
     /** Why a {@link Batch} continues at its {@code next}. */
     enum Status {
@@ -78,5 +84,9 @@ public sealed interface PositionAnswer extends Answer {
             int attempts,
             ByteBuffer encoded,
             @Nullable Trail trail,
-            @Nullable ByteBuffer largeBody) {}
+            @Nullable ByteBuffer largeBody) {
+        public int sizeBytes() {
+            return encoded.limit() + (largeBody == null ? 0 : largeBody.limit());
+        }
+    }
 }

@@ -44,6 +44,13 @@ public interface SessionOutput {
     /** A message that was sent is the broker's now. */
     void confirmed(long sendSequence);
 
+    /**
+     * Precedes the confirmation of a send or commit whose first message has a position, if the client {@link Client#wantsPositions}.
+     *
+     * @param key the sendSequence, or the negated requestId of the commit
+     */
+    default void positioned(long key, PositionAnswer.At position) {}
+
     /** A message that was sent is not taken. */
     void refused(long sendSequence, ErrorCode code, String why);
 

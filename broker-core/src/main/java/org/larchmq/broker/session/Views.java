@@ -212,6 +212,7 @@ public interface Views {
      * What only a walk over all destinations finds. Queues for dead letters do not count for the peaks.
      *
      * @param keyWarning names a destination in which no more messages can wait for their JMSXGroupID; empty for none
+     * @param staleGroup names a consumer group whose backlog is older than its topic's retention; empty for none
      */
     record Backlog(
             int queues,
@@ -222,7 +223,8 @@ public interface Views {
             Peak lag,
             Peak oldestSeconds,
             long heldOrBlockedKeys,
-            String keyWarning) {}
+            String keyWarning,
+            String staleGroup) {}
 
     record StoreView(
             long logBytes,

@@ -158,6 +158,14 @@ public final class DestinationSettings {
     public static final DestinationSetting<Boolean> TRACE = add(new DestinationSetting<>(
             "trace", "off", "on: record what happens to each message, for `larchmq message trace`.", TextValues::bool));
 
+    public static final DestinationSetting<Integer> ROCKETMQ_QUEUES = add(new DestinationSetting<>(
+            "rocketmq.queues",
+            "8",
+            "Queues of a topic for RocketMQ remoting clients, 1 to 64: the most consumers that a group can keep busy. After it"
+                    + " is lowered, the other queues can still be read.",
+            text -> wholeNumber(text, 1, 64),
+            String::valueOf));
+
     private static final List<DestinationSetting<?>> ALL = Collections.unmodifiableList(TABLE);
 
     private DestinationSettings() {}

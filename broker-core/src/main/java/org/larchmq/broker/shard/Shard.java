@@ -38,6 +38,7 @@ import org.larchmq.broker.placement.Placement;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.policy.MissingSettings;
 import org.larchmq.broker.policy.SettingChanges;
+import org.larchmq.broker.position.Positions;
 import org.larchmq.broker.query.Budgets;
 import org.larchmq.broker.retention.RetentionManager;
 import org.larchmq.broker.retention.RetentionQuota;
@@ -126,6 +127,7 @@ public final class Shard {
     private final RetentionQuota retentionQuota;
     private final RetentionManager retention;
     private final Relocation relocation;
+    private final Positions positions;
     private final AccessReview review;
     private volatile boolean stopped;
 
@@ -199,6 +201,8 @@ public final class Shard {
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
         this.patterns = new PatternLifecycle(core, destinations);
         Rooms rooms = rooms(topology(destinations), admission, sessions);
+        this.positions = rooms.positions();
+        writer.beforeEachBatch(positions.assigner()::assignNewRows);
         checkpointer.onSegmentsDeleted(() -> {
             if (!cycle.isEnding()) missingSettings.checkpointed(rooms.settings());
             retention.checkpointed();
@@ -247,7 +251,7 @@ public final class Shard {
 
     private Topology topology(Destinations destinations) {
         TopicSubscriptions subscriptions =
-                new TopicSubscriptions(settings, state, core.journal(), dispatcher, log::endOffset);
+                new TopicSubscriptions(settings, destinationPolicy, state, core.journal(), dispatcher, log::endOffset);
         subscriptions.recovered();
         DestinationRemoval removal = new DestinationRemoval(destinationPolicy, state, core.journal(), dispatcher);
         return new Topology(
@@ -289,7 +293,8 @@ public final class Shard {
                 new SeekHandler(
                         core, dispatcher, destinationPolicy, backlogs, guard, owed, finder, sessions::consuming),
                 finder,
-                new ClientFinds(finder, guard.access()));
+                new ClientFinds(finder, guard.access()),
+                new Positions(core, destinationPolicy, topology, dispatcher, backlogs, owed));
     }
 
     private void configureTracing() {
@@ -298,6 +303,7 @@ public final class Shard {
 
     /** Goes on with what recovery found. First of all. */
     void begin() {
+        positions.assigner().begin();
         missingSettings.begin();
         resumable.takeOver(cycle, owed);
         new Redeliveries(dispatcher).recovered();
@@ -321,6 +327,7 @@ public final class Shard {
     /** See {@link GivenUpMessages}. */
     void settleGivenUp(NavigableMap<Long, Long> holes) {
         new GivenUpMessages(core, halves, holes).settle();
+        positions.requeueLost();
     }
 
     /** See {@link RetentionQuota#replicaFreeBytes}. */

@@ -39,6 +39,7 @@ public final class Destination {
     private int delayedMessages;
     private Retention retention; // null without retention
 
+    private TopicPositions positions;
     private Inventory inventory;
     private int slot;
     private Traffic traffic; // null while nothing has happened
@@ -169,6 +170,20 @@ public final class Destination {
 
     void retention(Retention current) {
         retention = current;
+    }
+
+    /** The positions of its messages in RocketMQ's queues; null if they have none. */
+    public TopicPositions positions() {
+        return positions;
+    }
+
+    void positions(TopicPositions started) {
+        positions = started;
+    }
+
+    /** Whether non-persistent messages are stored like persistent ones, because consumers that pull see only positions. */
+    public boolean logsAllMessages() {
+        return positions != null && hasDefaultRetention && hasDurableSubscriptions();
     }
 
     /** Everything that keeps its messages in the log: the subscriptions, and the hidden one of its retention. */

@@ -74,6 +74,7 @@ public final class HeadComparison {
     private static void describe(Destination destination, TreeSet<String> lines) {
         String name = destination.kind() + " " + destination.name() + " (" + destination.id() + ")";
         lines.add(name);
+        if (destination.positions() != null) lines.add(name + " with positions for " + destination.positions().next);
         List<Subscription> durable = new ArrayList<>();
         for (Subscription each : destination.holders()) if (each.isDurable()) durable.add(each);
         durable.sort(Comparator.comparingInt(Subscription::id));

@@ -1,6 +1,8 @@
 package org.larchmq.broker.state;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.store.queue.ConsumeQueue;
 import org.larchmq.store.queue.ConsumeQueueStore;
@@ -21,6 +23,7 @@ final class Queues {
     private final LateArrivals arrivals;
     private final UncommittedRows uncommitted = new UncommittedRows();
     private final ExpiringLanes expiring = new ExpiringLanes();
+    private final Set<Destination> unassigned = new LinkedHashSet<>();
     private long emptyPlaces;
     private long entryOffset;
     private long entryMillis;
@@ -52,6 +55,11 @@ final class Queues {
     /** The physicalOffset of the entry that is being applied. */
     long entryOffset() {
         return entryOffset;
+    }
+
+    /** See {@link QueuePositions#unassigned}. */
+    Set<Destination> unassigned() {
+        return unassigned;
     }
 
     ExpiringLanes expiring() {
@@ -124,6 +132,7 @@ final class Queues {
         retain(destination, message, place);
         arrivals.arrived(lane, place, message.physicalOffset, entryMillis);
         uncommitted.appended(lane);
+        if (destination.positions() != null) unassigned.add(destination);
         destination.count(Traffic.Event.IN, 1);
         directory.markChanged(destination);
         if (destination.subscriptions().isEmpty() && lane.logged().endOffset() % RELEASE_STEP == 0) release(lane);

@@ -109,10 +109,7 @@ final class Retentions implements StatePart {
         if (retention == null) return;
         for (Lane lane : subscription.destination().lanes()) {
             long from = entry.queueOffsets().get(lane.priority());
-            subscription.logged(lane.priority()).rewind(retention.retainedFrom(lane.priority(), from));
-            // a delayed or parked message must be the oldest of its group, which it may no longer be
-            subscription.logged(lane.priority()).resetAttempts();
-            subscription.inMemory(lane.priority()).resetAttempts();
+            subscription.rewind(lane.priority(), retention.retainedFrom(lane.priority(), from));
         }
         subscription.acceptEarlierDelayed();
         directory.markChanged(subscription.destination());

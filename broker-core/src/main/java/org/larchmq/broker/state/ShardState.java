@@ -18,6 +18,7 @@ import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.OutcomeEntry;
 import org.larchmq.broker.journal.PlacementEntry;
+import org.larchmq.broker.journal.PositionEntry;
 import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.journal.ScheduleEntry;
 import org.larchmq.broker.journal.SettingEntry;
@@ -61,6 +62,7 @@ public final class ShardState implements StateMachine {
     private final HalfMessages halves;
     private final Forwards forwards;
     private final Retentions retentions;
+    private final QueuePositions positions;
     private final Decisions decisions;
     private final MemoryMessages inMemory;
     private final RunTimeSettings settings = new RunTimeSettings();
@@ -92,6 +94,7 @@ public final class ShardState implements StateMachine {
         this.forwards = new Forwards(directory, topology, publisher, cursors, large);
         this.decisions = new Decisions(openTransactions, branches, publisher, cursors, duplicates);
         this.retentions = new Retentions(directory, topology, queues, large);
+        this.positions = new QueuePositions(directory, queues, cursors);
         this.inMemory = new MemoryMessages(queues, duplicates);
         this.parts = List.of(
                 epochs,
@@ -110,7 +113,8 @@ public final class ShardState implements StateMachine {
                 halves,
                 large,
                 outcomes,
-                windows);
+                windows,
+                positions);
     }
 
     // ---- changes
@@ -120,6 +124,7 @@ public final class ShardState implements StateMachine {
         if (entry instanceof MessageEntry.MessageStored stored) store(physicalOffset, entryBytes, stored);
         else if (entry instanceof SettlementEntry settlement) cursors.apply(settlement);
         else if (entry instanceof MessageEntry message) messages.apply(physicalOffset, entryBytes, message);
+        else if (entry instanceof PositionEntry position) positions.apply(physicalOffset, position);
         else if (entry instanceof ForwardEntry forward) forwards.apply(physicalOffset, entryBytes, forward);
         else if (entry instanceof TransactionEntry transaction) decisions.apply(physicalOffset, transaction);
         else if (entry instanceof BranchEntry branch) decisions.apply(branch);
@@ -133,7 +138,7 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof SettingEntry setting) metadata.apply(setting);
         else if (entry instanceof OutcomeEntry outcome) outcomes.apply(physicalOffset, outcome);
         else if (entry instanceof DeduplicationEntry deduplication) windows.apply(physicalOffset, deduplication);
-        else if (entry instanceof RetentionEntry retention) retentions.apply(retention);
+        else if (entry instanceof RetentionEntry retention) apply(retention);
         else throw noRule(entry);
     }
 
@@ -154,7 +159,15 @@ public final class ShardState implements StateMachine {
 
     private void apply(long physicalOffset, TopologyEntry change) {
         topology.apply(physicalOffset, change);
-        if (change instanceof TopologyEntry.DestinationDeleted deleted) windows.remove(deleted.destinationId());
+        if (change instanceof TopologyEntry.DestinationDeleted deleted) {
+            windows.remove(deleted.destinationId());
+            positions.remove(deleted.destinationId());
+        }
+    }
+
+    private void apply(RetentionEntry entry) {
+        retentions.apply(entry);
+        if (entry instanceof RetentionEntry.SubscriptionRewound seek) positions.rewound(seek.subscriptionId());
     }
 
     private void apply(ShardEntry entry) {
@@ -279,6 +292,10 @@ public final class ShardState implements StateMachine {
     /** The retention of every destination that has one. */
     public List<Retention> retentions() {
         return retentions.all();
+    }
+
+    public QueuePositions positions() {
+        return positions;
     }
 
     public ReleasedPartitions released() {

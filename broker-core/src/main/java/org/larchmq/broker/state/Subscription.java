@@ -85,6 +85,15 @@ public final class Subscription {
         else logged(priority).settle(from, count);
     }
 
+    /** Makes retained messages unsettled again. */
+    void rewind(int priority, OffsetSet queueOffsets) {
+        logged(priority).rewind(queueOffsets);
+        // a delayed or parked message must be the oldest of its group, which it may no longer be
+        logged(priority).resetAttempts();
+        inMemory(priority).resetAttempts();
+        if (destination.positions() != null) destination.positions().settledBelow.remove(id);
+    }
+
     /** What its subscriber asked for; nothing in particular for a queue's. */
     public SubscriptionTerms terms() {
         return terms;

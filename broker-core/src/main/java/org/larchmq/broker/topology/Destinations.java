@@ -54,6 +54,7 @@ public final class Destinations {
     }
 
     public void enableDefaultRetention(Destination topic) {
+        TopicQueues.start(journal, topic);
         if (topic.hasDefaultRetention() || topic.kind().isTemporary()) return;
         journal.require(FeatureLevel.V2, "retention");
         journal.append(new DefaultRetentionEnabled(topic.id()));

@@ -7,11 +7,13 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.journal.PositionEntry.GroupQueuesSet;
 import org.larchmq.broker.journal.TopologyEntry.GroupCreated;
 import org.larchmq.broker.journal.TopologyEntry.SelectorChanged;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionCreated;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionDeleted;
 import org.larchmq.broker.journal.TopologyEntry.Terms;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.session.Client;
@@ -40,6 +42,7 @@ public final class TopicSubscriptions {
             "a distributed transaction has received from it; commit it or roll it back first";
 
     private final BrokerSettings settings;
+    private final DestinationPolicy policy;
     private final ShardState state;
     private final Journal journal;
     private final Dispatcher dispatcher;
@@ -47,8 +50,9 @@ public final class TopicSubscriptions {
     private final ResumableSubscriptions resumable;
 
     public TopicSubscriptions(
-            BrokerSettings settings, ShardState state, Journal journal, Dispatcher dispatcher, LongSupplier logEnd) {
+            BrokerSettings settings, DestinationPolicy policy, ShardState state, Journal journal, Dispatcher dispatcher, LongSupplier logEnd) {
         this.settings = settings;
+        this.policy = policy;
         this.state = state;
         this.journal = journal;
         this.dispatcher = dispatcher;
@@ -113,22 +117,35 @@ public final class TopicSubscriptions {
         journal.require(FeatureLevel.V2, "a consumer group");
         if (existing == null) {
             checkCount(state.durableSubscriptions());
+            TopicQueues.start(journal, topic);
             int id = state.nextId();
             journal.append(
                     new GroupCreated(id, topic.id(), startsAtRetained(topic, start), terms.name(), terms.selector()));
-            return made(state.durableSubscription(id));
+            Subscription group = made(state.durableSubscription(id));
+            if (start == GroupStart.POSITIONS) setUncommitted(group, TopicQueues.readQueues(policy, topic));
+            return group;
         }
         if (existing.destination() != topic) throw inUse(existing, "it belongs to another topic");
         if (!existing.terms().selector().equals(terms.selector())) {
             journal.append(new SelectorChanged(existing.id(), terms.selector()));
             dispatcher.feed(existing).selectorChanged();
         }
+        // a later consumer that pulls must continue where the acknowledging ones have stopped
+        if (start != GroupStart.POSITIONS) setUncommitted(existing, 0);
         return existing;
+    }
+
+    private void setUncommitted(Subscription group, int queues) {
+        if (group.destination().positions() == null) return;
+        GroupQueuesSet before = group.destination().positions().queuesOf(group);
+        var wanted = new GroupQueuesSet(group.id(), GroupQueuesSet.firstQueues(queues), before.reset());
+        if (!wanted.equals(before)) journal.append(wanted);
     }
 
     private static boolean startsAtRetained(Destination topic, GroupStart start) {
         if (topic.retention() == null) return false;
         return start == GroupStart.EARLIEST
+                || start == GroupStart.POSITIONS
                 || topic.subscriptions().stream().noneMatch(Subscription::isDurable)
                 || topic.lanes().stream().allMatch(lane -> topic.retention().retains(lane.priority(), 0));
     }

@@ -141,6 +141,12 @@ public final class Tracer {
         if (sent != null) publishDelivery(subscription, sent);
     }
 
+    /** Records that a group's offset passes a message. One that was not {@link #sent}, as for its tag, leaves no event. */
+    public void committed(Subscription group, int priority, long queueOffset) {
+        if (active != null && inFlight.containsKey(new Position(group, priority, queueOffset, false)))
+            record(Type.ACKNOWLEDGED, group, priority, queueOffset, false, "");
+    }
+
     /** Records a requeue that is no failure. A message that was only prefetched leaves no event. */
     public void returnedWithoutAttempt(Subscription subscription, int priority, long queueOffset, boolean inMemory) {
         if (!mayTrace(subscription)) return;

@@ -16,11 +16,13 @@ import org.larchmq.broker.delivery.BranchHoldings;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.guard.OpenObject;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.TransactionEntry.TransactionNamed;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
+import org.larchmq.broker.position.PositionReceipts;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -159,7 +161,10 @@ public final class SessionTransactions {
         boolean hasSent = messages.count() > 0 || staged != null;
         // a commit of nothing needs no permission, and must not take a place among the remembered producers
         Long rememberedFor = hasSent || !settling.isEmpty() ? namedBy : null;
-        write(transactionId, transaction.logId(room.numbers), rememberedFor, settling, messages);
+        long logId = transaction.logId(room.numbers);
+        List<FirstOffset> rows = client.wantsPositions() ? state.placesOf(logId) : List.of();
+        write(transactionId, logId, rememberedFor, settling, messages);
+        if (!rows.isEmpty()) PositionReceipts.sendWhenCommitted(room.shard, client, -requestId, rows.get(0));
         if (hasSent) cycle.doneForSenderWhenCommitted(output, requestId);
         else cycle.doneWhenCommitted(output, requestId);
         consumers.forgetEmptyHanded();

@@ -11,6 +11,7 @@ import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.CopySteps;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Destination;
@@ -172,7 +173,8 @@ public final class Relocation {
 
     private long idBytesBefore(long physicalOffset) {
         return outcomes.keptBytesBefore(physicalOffset)
-                + state.deduplicationWindows().keptBytesBefore(physicalOffset);
+                + state.deduplicationWindows().keptBytesBefore(physicalOffset)
+                + state.positions().keptBytesBefore(physicalOffset);
     }
 
     private void count(SpaceCount counting, Runnable then) {
@@ -359,7 +361,7 @@ public final class Relocation {
         return true;
     }
 
-    /** Copies one block of outcomes or deduplication ids; false when none pins the log before the offset. */
+    /** Copies one block of outcomes, deduplication ids or positions; false when none pins the log before the offset. */
     private boolean moveIdsBefore(long physicalOffset) {
         DeduplicationWindows windows = state.deduplicationWindows();
         if (outcomes.oldestNeeded(physicalOffset) < physicalOffset) {
@@ -367,7 +369,9 @@ public final class Relocation {
         } else if (windows.oldestNeeded(physicalOffset) < physicalOffset) {
             journal.appendAccepted(windows.copyOfOneBefore(physicalOffset));
         } else {
-            return false;
+            Entry positions = state.positions().copyOfOneBefore(physicalOffset);
+            if (positions == null) return false;
+            journal.appendAccepted(positions);
         }
         return true;
     }

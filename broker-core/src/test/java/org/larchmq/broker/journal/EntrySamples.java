@@ -1,6 +1,7 @@
 package org.larchmq.broker.journal;
 
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -163,6 +164,11 @@ public final class EntrySamples {
                         List.of(-2L, 7L),
                         "a=1 b=2"),
                 new OutcomesCopied(Memory.CANCELLED, 4097, 4096, cancelledId),
+                new PositionEntry.PositionsStarted(7, 1L << 36),
+                new PositionEntry.QueuesAssigned(7, 5, 4, 9, List.of(new PositionEntry.QueueStart(2, 3)), ByteBuffer.wrap(new byte[] {2, -1, 2})),
+                new PositionEntry.PositionsCopied(7, cancelledId),
+                new PositionEntry.GroupMoved(8, 4, true, 9, BitSet.valueOf(new long[] {0x105})),
+                new PositionEntry.GroupQueuesSet(8, 0xF0, 1),
                 new DeduplicationEntry.WindowTrimmed(7, 1000),
                 new DeduplicationEntry.WindowCopied(7, 3, 257, 256, cancelledId),
                 new DeduplicationEntry.DuplicatesDropped(11, List.of(1L << 41)),

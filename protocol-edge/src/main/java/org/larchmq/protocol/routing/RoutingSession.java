@@ -20,6 +20,7 @@ import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageRef;
@@ -236,6 +237,12 @@ public final class RoutingSession extends PartialSession {
     @Override
     public void unsubscribe(int requestId, String subscription, boolean isGlobal) {
         links.onMain((broker, id) -> broker.unsubscribe(id, subscription, isGlobal), answerTo(requestId));
+    }
+
+    @Override
+    public void positions(int requestId, PositionRequest request) {
+        if (requestId == 0) links.local().call(broker -> broker.positions(0, request));
+        else links.local().request((broker, id) -> broker.positions(id, request), answerTo(requestId));
     }
 
     @Override

@@ -20,6 +20,7 @@ import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.MessageBodies;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
@@ -370,6 +371,16 @@ final class BrokerChannel implements RouterHost {
     }
 
     @Override
+    public void positioned(long key, PositionAnswer.At position) {
+        if (key > 0) sends.computeIfPresent(key, (sequence, done) -> withPosition(done, position));
+        else requests.computeIfPresent((int) -key, (requestId, done) -> withPosition(done, position));
+    }
+
+    private static Consumer<Answer> withPosition(Consumer<Answer> done, PositionAnswer.At position) {
+        return answer -> done.accept(answer == Answer.DONE ? position : answer);
+    }
+
+    @Override
     public void confirmed(long sendSequence) {
         answer(sends.remove(sendSequence), Answer.DONE);
     }
@@ -381,7 +392,17 @@ final class BrokerChannel implements RouterHost {
 
     @Override
     public void answered(int requestId, Answer answer) {
+        int bytes = answer instanceof PositionAnswer.Batch batch && !isEnded ? batch.sizeBytes() : 0;
+        if (bytes > 0) {
+            countBatch(bytes);
+            later(() -> countBatch(-bytes));
+        }
         answer(requests.remove(requestId), answer);
+    }
+
+    private void countBatch(int bytes) {
+        queuedBytes += bytes;
+        countBuffered(bytes);
     }
 
     @Override

@@ -134,6 +134,11 @@ public final class EdgeSession {
         });
     }
 
+    /** Makes sends and commits answer the position of their first message instead of DONE, if it has one. Call it first. */
+    public void wantPositions() {
+        channel.client().wantPositions();
+    }
+
     private void discardCredit(Address deleted) {
         for (ProducerCredit producer : List.copyOf(producers)) producer.destinationDeleted(deleted);
     }

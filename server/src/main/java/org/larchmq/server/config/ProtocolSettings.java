@@ -24,11 +24,11 @@ final class ProtocolSettings {
             SettingKey.AUTO,
             "HOST or HOST:PORT that RocketMQ remoting clients are told to connect to. Set it behind NAT, a container's port mapping or a load balancer.");
     private static final SettingKey QUEUES = new SettingKey(
-            "rocketmq.queues",
+            DestinationSettings.ROCKETMQ_QUEUES.name(),
             SettingType.WHOLE_NUMBER,
             "",
-            "8",
-            "Queues per topic for RocketMQ remoting clients, 1 to 64: the parallelism of an orderly consumer group.");
+            DestinationSettings.ROCKETMQ_QUEUES.defaultText(),
+            DestinationSettings.ROCKETMQ_QUEUES.meaning());
     private static final SettingKey MAX_BODY = new SettingKey(
             "rocketmq.maxBody",
             SettingType.SIZE,

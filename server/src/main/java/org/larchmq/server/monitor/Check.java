@@ -26,7 +26,8 @@ public record Check(Name name, Status status, String detail, String remedy) {
         SHARDS,
         PLACEMENT,
         TRANSACTIONS,
-        CONFIGURATION
+        CONFIGURATION,
+        GROUPS
     }
 
     /** The ordinal is the exit code of {@code larchmq check}. */

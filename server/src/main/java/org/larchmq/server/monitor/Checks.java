@@ -28,6 +28,7 @@ final class Checks {
             // listed only while it warns: in a rolling upgrade, a follower of 0.3 cannot read a check that it does not
             // know
             if (!figures.missingSettings().isEmpty()) all.add(configuration(figures.missingSettings()));
+            if (!figures.backlog().staleGroup().isEmpty()) all.add(groups(figures.backlog().staleGroup()));
         });
         reading.vitals()
                 .ifPresent(vitals -> all.add(Check.of(
@@ -137,6 +138,15 @@ final class Checks {
                 missingSettings,
                 "Restore the configuration and restart. To accept the loss instead, state the new value, such as none,"
                         + " in a rule or with 'larchmq destination set'");
+    }
+
+    private static Check groups(String staleGroup) {
+        return new Check(
+                Name.GROUPS,
+                Check.Status.WARNING,
+                "The consumer group '" + staleGroup + "' keeps messages that are older than its topic's retention",
+                "Start its consumers, or remove it with 'larchmq subscription delete'. To discard such messages as RocketMQ does,"
+                        + " set the topic's limit.age to its retention.time, and limit.whenFull to drop-oldest");
     }
 
     private static Check certificate(Reading reading) {

@@ -1,0 +1,202 @@
+package org.larchmq.broker.position;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.backlog.Backlogs;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.commit.OwedWork;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.journal.PositionEntry.GroupMoved;
+import org.larchmq.broker.journal.PositionEntry.GroupQueuesSet;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.broker.session.PositionRequest.CommitMode;
+import org.larchmq.broker.state.PositionScan;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.TopicPositions;
+import org.larchmq.broker.state.Traffic;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+
+/**
+ * Moves a group's offset in a queue, one commit after the other. A long move takes several steps, from the old offset towards the
+ * new one, so that an interruption leaves a shorter move and never a gap.
+ */
+@NullMarked
+final class GroupCommits {
+    private static final int POSITIONS_PER_STEP = 4096;
+    /** Bounds the bitmap of one entry. */
+    private static final int MAX_ROW_SPAN = 16_384;
+
+    private static final long RETRY_MILLIS = 20;
+    private static final long MAX_WAIT_MILLIS = 2_000;
+
+    private final Foundation shard;
+    private final Dispatcher dispatcher;
+    private final Backlogs backlogs;
+    private final OwedWork owed;
+    private final Map<QueueView, ArrayDeque<Runnable>> running = new HashMap<>();
+
+    GroupCommits(Foundation shard, Dispatcher dispatcher, Backlogs backlogs, OwedWork owed) {
+        this.shard = shard;
+        this.dispatcher = dispatcher;
+        this.backlogs = backlogs;
+        this.owed = owed;
+    }
+
+    boolean isRunning(QueueView view) {
+        return running.containsKey(view);
+    }
+
+    void commit(PendingRequest request, QueueView view, long offset, CommitMode mode) {
+        Move move = new Move(view, offset, mode);
+        ArrayDeque<Runnable> commits = running.computeIfAbsent(view, absent -> new ArrayDeque<>(2));
+        commits.add(() -> request.runLater(move::start));
+        request.whenFinished(() -> {
+            commits.remove();
+            if (commits.isEmpty()) running.remove(view);
+            else commits.element().run();
+        });
+        if (commits.size() == 1) move.start(request);
+    }
+
+    private final class Move {
+        private final QueueView view;
+        private final TopicPositions positions;
+        private final Subscription group;
+        private final int queue;
+        private final long target;
+        private final CommitMode mode;
+        private long rewoundFrom;
+        private long settledTo;
+        private boolean wasReset;
+
+        Move(QueueView view, long target, CommitMode mode) {
+            this.view = view;
+            this.positions = view.positions();
+            this.group = requireNonNull(view.group());
+            this.queue = view.queue();
+            this.target = target;
+            this.mode = mode;
+        }
+
+        void start(PendingRequest request) {
+            checkExists();
+            long current = view.firstUnsettled(group);
+            if (mode != CommitMode.RESET && view.isReset() && target != current) throw overruled(current);
+            wasReset = view.isReset();
+            settledTo = current;
+            rewoundFrom = switch (mode) {
+                case ADVANCE -> target;
+                case SET -> current;
+                case RESET -> view.max();
+            };
+            step(request);
+        }
+
+        private void step(PendingRequest request) {
+            checkExists();
+            if (mode != CommitMode.RESET && view.isReset() && !wasReset) throw overruled(view.firstUnsettled(group));
+            if (rewoundFrom > target && !rewindSome(request)) {
+                request.runAfter(RETRY_MILLIS, this::step);
+                return;
+            }
+            if (rewoundFrom <= target && settledTo < target) settleSome();
+            if (rewoundFrom > target || settledTo < target) {
+                request.runLater(this::step);
+                return;
+            }
+            markReset();
+            set(positions.queuesOf(group).withOffset(queue));
+            request.answerWhenCommitted(request.wantsAnswer() ? new PositionAnswer.At(queue, view.groupOffset()) : Answer.DONE);
+        }
+
+        private void checkExists() {
+            if (group.isGone()) throw new ProtocolException(ErrorCode.ILLEGAL_STATE, name() + " was deleted during the commit");
+        }
+
+        private ProtocolException overruled(long offset) {
+            return new ProtocolException(
+                    ErrorCode.ILLEGAL_STATE, name() + " was reset to offset " + offset + " in " + view + "; pull from there before committing");
+        }
+
+        private String name() {
+            return "the group '" + group.terms().name() + "'";
+        }
+
+        private void markReset() {
+            if (mode == CommitMode.RESET) set(positions.queuesOf(group).withReset(queue, true));
+        }
+
+        private void set(GroupQueuesSet queues) {
+            if (!queues.equals(positions.queuesOf(group))) shard.journal().append(queues);
+        }
+
+        /** A message that an acknowledging consumer holds is left to that consumer. */
+        private void settleSome() {
+            PositionScan position = positions.scanUnsettled(group, queue, settledTo, target);
+            List<GroupMoved> entries = new ArrayList<>(1);
+            int visited = 0;
+            int settled = 0;
+            for (; visited < POSITIONS_PER_STEP && position.next(); visited++) {
+                if (!dispatcher.isAvailable(group, position.priority(), position.row(), false)) continue;
+                dispatcher.tracer().committed(group, position.priority(), position.row());
+                add(entries, position, true);
+                settled++;
+            }
+            entries.forEach(shard.journal()::append);
+            view.topic().count(Traffic.Event.ACKNOWLEDGED, settled);
+            settledTo = visited < POSITIONS_PER_STEP ? target : position.offset() + 1;
+        }
+
+        /** Returns false while messages of former consumers are still being requeued or dead-lettered. */
+        private boolean rewindSome(PendingRequest request) {
+            long lowest = Math.max(target, view.firstUnsettled(view.retention()));
+            long from = Math.max(lowest, rewoundFrom - POSITIONS_PER_STEP);
+            PositionScan position = positions.scanUnsettled(view.retention(), queue, from, rewoundFrom);
+            List<GroupMoved> entries = new ArrayList<>(1);
+            while (position.next()) if (!position.isUnsettledBy(group)) add(entries, position, false);
+            if (!entries.isEmpty()) {
+                if (!isIdle(request)) return false;
+                markReset();
+                for (int i = entries.size() - 1; i >= 0; i--) {
+                    shard.journal().append(entries.get(i));
+                    dispatcher.restart(group);
+                    backlogs.remeasure(view.topic());
+                }
+            }
+            rewoundFrom = from == lowest ? target : from;
+            return true;
+        }
+
+        /** The dispatcher assumes that settled messages stay settled, so it must hold nothing of the group. */
+        private boolean isIdle(PendingRequest request) {
+            boolean isInUse = dispatcher.isInUse(group)
+                    || shard.state().branches().holderOf(group) != null
+                    || dispatcher.branchKeys().holdsUnloggedOf(group);
+            if (!isInUse && owed.isEmpty() && dispatcher.isIdle(group)) return true;
+            if (!isInUse && request.ageMillis() < MAX_WAIT_MILLIS) return false;
+            throw new ProtocolException(
+                    ErrorCode.SUBSCRIPTION_IN_USE,
+                    "cannot move " + name() + " back while it has gRPC, POP, JMS or AMQP consumers, or messages that they have not"
+                            + " settled; stop them, or run 'larchmq seek' with --disconnect");
+        }
+
+        private void add(List<GroupMoved> entries, PositionScan position, boolean isForward) {
+            int at = entries.size() - 1;
+            while (at >= 0 && entries.get(at).priority() != position.priority()) at--;
+            if (at < 0 || position.row() - entries.get(at).firstRow() >= MAX_ROW_SPAN) {
+                at = entries.size();
+                entries.add(new GroupMoved(group.id(), position.priority(), isForward, position.row(), new BitSet()));
+            }
+            entries.get(at).rows().set((int) (position.row() - entries.get(at).firstRow()));
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package org.larchmq.broker.topology;
+
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.journal.PositionEntry;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DestinationKind;
+
+/** Starts the positions of topics, and knows their number of RocketMQ queues. */
+@NullMarked
+public final class TopicQueues {
+    /** Above the numbers that clients were given as offsets before feature level 3, which they may still hold. */
+    private static final long FIRST_OFFSET_AFTER_UPGRADE = 1L << 36;
+
+    private TopicQueues() {}
+
+    /** Starts a topic's positions if the feature level allows it. Call it before the topic's first group or default retention. */
+    public static void start(Journal journal, Destination topic) {
+        if (topic.positions() != null || !journal.supports(FeatureLevel.V3)) return;
+        if (topic.kind() != DestinationKind.TOPIC || topic.isPattern()) return;
+        journal.append(new PositionEntry.PositionsStarted(topic.id(), hasRocketMqClients(topic) ? FIRST_OFFSET_AFTER_UPGRADE : 0));
+    }
+
+    public static boolean hasRocketMqClients(Destination topic) {
+        return topic.hasDefaultRetention() || topic.subscriptions().stream().anyMatch(Subscription::isGroup);
+    }
+
+    public static int writeQueues(DestinationPolicy policy, Destination topic) {
+        return policy.of(topic, DestinationSettings.ROCKETMQ_QUEUES);
+    }
+
+    /** A queue that has had a message stays readable when the setting is lowered. */
+    public static int readQueues(DestinationPolicy policy, Destination topic) {
+        return Math.max(writeQueues(policy, topic), topic.positions() == null ? 0 : topic.positions().usedQueues());
+    }
+}
