@@ -112,6 +112,7 @@ public final class Routes {
     /** Returns the shards that a consumer must read: current, future and former owners. Never empty. */
     public List<String> readers(DestinationKind kind, String name) {
         if (kind == DestinationKind.QUEUE && localQueues.contains(name)) return shardNames();
+        if (kind == DestinationKind.TOPIC && GroupTopicNames.isGroupTopic(name)) return shardNames();
         Set<String> readers = new TreeSet<>(SHARD_ORDER);
         for (Route route : sources(kind, name)) route.addReaders(readers);
         // a rule names a shard that was removed by force until its drain is complete

@@ -88,5 +88,10 @@ public sealed interface PositionAnswer extends Answer {
         public int sizeBytes() {
             return encoded.limit() + (largeBody == null ? 0 : largeBody.limit());
         }
+
+        /** All failed deliveries, including those before the message was copied to a retry or dead-letter topic. */
+        public int reconsumeTimes() {
+            return attempts + (trail == null ? 0 : trail.attempts());
+        }
     }
 }

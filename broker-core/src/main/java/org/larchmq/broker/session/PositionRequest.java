@@ -77,6 +77,31 @@ public sealed interface PositionRequest {
      */
     record Commit(String topic, String group, int queue, long offset, CommitMode mode) implements PositionRequest {}
 
+    /**
+     * Reports that a group has failed the message at a position. It is settled there, and copied to this shard's partition of the
+     * group's retry topic or to the dead-letter queue. Answers DONE when that is durable. Needs {@code consume} on the message's
+     * original topic.
+     *
+     * @param messageId without {@code ID:}; unless it is empty, another message at the position is refused
+     * @param attempts the failed deliveries that the client has counted; the broker's count applies if it is higher
+     * @param maxDeliveries the client's limit; 0 for the default
+     */
+    record Fail(
+            String topic,
+            String group,
+            int queue,
+            long offset,
+            String messageId,
+            int attempts,
+            int maxDeliveries,
+            OnReturn outcome)
+            implements PositionRequest {
+        /** Dead-letters the message whatever attempts are left. */
+        public static Fail deadLetter(String topic, String group, int queue, long offset, String reason) {
+            return new Fail(topic, group, queue, offset, "", 0, 0, new OnReturn(OnReturn.AS_SET, reason, ""));
+        }
+    }
+
     /** How a {@link Commit} may move an offset. Moving back is refused while the group has consumers that acknowledge messages. */
     enum CommitMode {
         /** Only forward. Needs {@code consume}. */

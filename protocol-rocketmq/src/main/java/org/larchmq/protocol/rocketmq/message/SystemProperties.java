@@ -26,6 +26,11 @@ public final class SystemProperties {
     public static final String ORIGINAL_TOPIC = "RETRY_TOPIC";
     public static final String REPLY_TO = "REPLY_TO_CLIENT";
     public static final String CLUSTER = "CLUSTER";
+    public static final String ORIGINAL_ID = "ORIGIN_MESSAGE_ID";
+    public static final String REGION = "MSG_REGION", TRACE_ON = "TRACE_ON";
+    public static final String DEFAULT_REGION = "DefaultRegion";
+    /** Ours, and never stored: identifies the original when a push consumer sends a copy to its retry topic. */
+    public static final String POSITION = "__POSITION";
 
     private static final String DELAY_LEVEL = "DELAY",
             DELAY_SECONDS = "TIMER_DELAY_SEC",
@@ -58,17 +63,18 @@ public final class SystemProperties {
             DELAY_SECONDS,
             DELAY_MILLIS,
             DELIVER_AT,
+            POSITION,
             "WAIT",
             "MIN_OFFSET",
             "MAX_OFFSET",
             "CONSUME_START_TIME",
-            "ORIGIN_MESSAGE_ID",
+            ORIGINAL_ID,
             "RECONSUME_TIME",
             "MAX_RECONSUME_TIMES",
             "REAL_TOPIC",
             "REAL_QID",
-            "MSG_REGION",
-            "TRACE_ON");
+            REGION,
+            TRACE_ON);
 
     private static final int[] LEVEL_SECONDS = {
         1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200
@@ -78,6 +84,11 @@ public final class SystemProperties {
 
     public static boolean isReserved(String name) {
         return ALL.contains(name);
+    }
+
+    /** Returns the value of {@link #POSITION}. */
+    public static String position(String topic, int queue, long offset) {
+        return topic + " " + queue + " " + offset;
     }
 
     /** @param level from 1; higher levels than 18 count as 18 */
