@@ -12,8 +12,12 @@ public final class DeduplicationId {
     /** The Artemis name of {@link #PROPERTY}. */
     public static final String ARTEMIS_PROPERTY = "_AMQ_DUPL_ID";
 
+    /** The field that follows the checksum in a RocketMQ opaque header if the client draws a new key for every send. */
+    public static final int KEY_PER_SEND_FIELD = 5;
+
     private final ByteReader in = new ByteReader();
     private boolean isFromOwnProperty;
+    private boolean isReusable;
 
     /**
      * Returns the id's text in UTF-8: the first non-empty one of {@link #PROPERTY}, {@link #ARTEMIS_PROPERTY} and a foreign id
@@ -21,12 +25,18 @@ public final class DeduplicationId {
      */
     public byte @Nullable [] read(MessageRef message) {
         isFromOwnProperty = false;
+        isReusable = false;
         try {
             byte[] id = fromProperties(message.buffer(), message.at());
             return id != null ? id : fromForeignId(message.buffer(), message.at());
         } catch (ProtocolException malformed) {
             return null;
         }
+    }
+
+    /** Whether the id that was read last is a RocketMQ key that a deliberate second send may repeat. */
+    public boolean isReusable() {
+        return isReusable;
     }
 
     /** Whether the message has an id in {@link #PROPERTY}. */
@@ -75,12 +85,15 @@ public final class DeduplicationId {
         byte[] id = nonEmpty(in.getBytes(in.getSize()));
         if (id == null
                 || !OptionalHeaders.find(buffer, at, MessageLayout.HAS_OPAQUE, in)
-                || in.getUnsignedByte() != OptionalHeaders.ROCKETMQ
-                || in.getSize() < Integer.BYTES) return id;
+                || in.getUnsignedByte() != OptionalHeaders.ROCKETMQ) return id;
+        int opaqueBytes = in.getSize();
+        if (opaqueBytes < Integer.BYTES) return id;
+        int checksum = in.getInt();
+        isReusable = opaqueBytes == Integer.BYTES || in.getUnsignedByte() != KEY_PER_SEND_FIELD << 3;
         // A reused RocketMQ message object keeps its unique key, so the checksum of its content counts too.
         return ByteBuffer.allocate(id.length + Integer.BYTES)
                 .put(id)
-                .putInt(in.getInt())
+                .putInt(checksum)
                 .array();
     }
 

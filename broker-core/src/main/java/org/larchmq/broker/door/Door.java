@@ -51,6 +51,11 @@ public final class Door implements BrokerDoor {
     }
 
     @Override
+    public boolean deduplicatesResends(boolean isTopic, String name) {
+        return rooms.sends().deduplicator().deduplicatesResends(isTopic, name);
+    }
+
+    @Override
     public MessageBodies bodies() {
         return bodies;
     }

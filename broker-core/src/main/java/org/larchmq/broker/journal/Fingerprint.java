@@ -37,6 +37,11 @@ public record Fingerprint(long high, long low) {
             return new Fingerprint(hash.getLong(), hash.getLong());
         }
 
+        /** See {@link DeduplicationId#isReusable}. */
+        public boolean isReusable() {
+            return ids.isReusable();
+        }
+
         private static MessageDigest sha256() {
             try {
                 return MessageDigest.getInstance("SHA-256");

@@ -73,7 +73,20 @@ public final class Deduplicator {
     Fingerprint idOf(@Nullable Destination destination, MessageRef message) {
         Fingerprint id = hasher.of(message);
         if (id == null || destination == null || destination.kind().isTemporary()) return null;
+        if (hasher.isReusable() && !acceptsReusableIds(policy.of(destination, DestinationSettings.DEDUPLICATE_RESENDS)))
+            return null;
         return windowOf(destination) > 0 && shard.journal().supports(FeatureLevel.V2) ? id : null;
+    }
+
+    /** Whether a destination, which need not exist here, drops a repeated RocketMQ key even if that may be deliberate. */
+    public boolean deduplicatesResends(boolean isTopic, String name) {
+        return policy.of(isTopic, name, DestinationSettings.DEDUPLICATION_WINDOW) > 0
+                && acceptsReusableIds(policy.of(isTopic, name, DestinationSettings.DEDUPLICATE_RESENDS));
+    }
+
+    /** Until the setting can be stored, every destination behaves as in release 0.3. */
+    private boolean acceptsReusableIds(boolean isEnabled) {
+        return isEnabled || !shard.journal().supports(FeatureLevel.V3);
     }
 
     private int windowOf(Destination destination) {

@@ -43,4 +43,8 @@ public final class Sends {
     public long memoryKnownSince() {
         return runBegan;
     }
+
+    public Deduplicator deduplicator() {
+        return writer.deduplicator();
+    }
 }

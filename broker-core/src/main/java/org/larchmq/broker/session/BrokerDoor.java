@@ -21,6 +21,9 @@ public interface BrokerDoor {
     /** The client ids that all protocols share. Any thread. */
     ClientIds clientIds();
 
+    /** Whether a destination drops a message with a repeated RocketMQ key even if it may be a deliberate second send. */
+    boolean deduplicatesResends(boolean isTopic, String name);
+
     /** Bodies of large messages that are being delivered. */
     MessageBodies bodies();
 

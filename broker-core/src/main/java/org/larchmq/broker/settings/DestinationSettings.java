@@ -155,6 +155,13 @@ public final class DestinationSettings {
             text -> wholeNumber(text, 0, 10_000_000),
             String::valueOf));
 
+    public static final DestinationSetting<Boolean> DEDUPLICATE_RESENDS = add(new DestinationSetting<>(
+            "deduplication.rocketmqResends",
+            "false",
+            "true: a RocketMQ message that repeats the ID and content of an earlier one is dropped, even if the"
+                    + " application has sent it again on purpose.",
+            TextValues::bool));
+
     public static final DestinationSetting<Boolean> TRACE = add(new DestinationSetting<>(
             "trace", "off", "on: record what happens to each message, for `larchmq message trace`.", TextValues::bool));
 

@@ -26,7 +26,7 @@ final class GroupTopics {
         links.retrying(
                 then -> {
                     Route route = links.routes().route(name);
-                    String owner = slots.ownerOf(name, route, null, false);
+                    String owner = slots.ownerOf(true, name, route, null, false);
                     links.to(owner != null ? owner : route.owners().get(0))
                             .request((broker, id) -> broker.prepareTopic(id, name, use), answer -> {
                                 boolean isDown = Answers.has(answer, ErrorCode.SHARD_UNAVAILABLE)

@@ -140,7 +140,8 @@ final class RoutedDestination {
         Operation operation = pending.operation;
         String shard = pending.fixedShard();
         if (shard == null && !isSuspended)
-            shard = slots.ownerOf(name, route, operation == null ? null : operation.message(), isUnordered);
+            shard = slots.ownerOf(
+                    kind.isTopic(), name, route, operation == null ? null : operation.message(), isUnordered);
         if (shard == null || isSuspended) {
             park(pending);
             return;

@@ -52,7 +52,7 @@ public final class RoutingSession extends PartialSession {
     public RoutingSession(RouterHost host, BrokerDoor door, Login login, ProxySettings settings) {
         this.host = host;
         this.links = new ShardLinks(host, door, login, settings, new LinkEvents());
-        SlotChooser slots = new SlotChooser(links, settings.resends());
+        SlotChooser slots = new SlotChooser(links, door, settings.resends());
         this.topics = new GroupTopics(links, slots);
         this.transactions = new TransactionRouter(links);
         this.sends = new SendRouter(links, slots, topics, transactions);

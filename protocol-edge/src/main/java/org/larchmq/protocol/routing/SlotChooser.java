@@ -3,6 +3,7 @@ package org.larchmq.protocol.routing;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.GroupId;
@@ -20,13 +21,15 @@ final class SlotChooser {
     private static final int NONE = -1;
 
     private final ShardLinks links;
+    private final BrokerDoor door;
     private final ResendSlots resends;
     private final GroupId groupIds = new GroupId();
     private final DeduplicationId deduplicationIds = new DeduplicationId();
     private final ByteReader properties = new ByteReader();
     private int sessionSlot = NONE;
 
-    SlotChooser(ShardLinks links, ResendSlots resends) {
+    SlotChooser(ShardLinks links, BrokerDoor door, ResendSlots resends) {
+        this.door = door;
         this.resends = resends;
         this.links = links;
     }
@@ -38,7 +41,8 @@ final class SlotChooser {
      * @param message null for any owner
      */
     @Nullable
-    String ownerOf(String destination, Route route, @Nullable MessageRef message, boolean isUnordered) {
+    String ownerOf(
+            boolean isTopic, String destination, Route route, @Nullable MessageRef message, boolean isUnordered) {
         if (!route.isPartitioned()) return route.owner(0);
         String local = links.local().shard();
         if (message == null) return route.slotOf(local, 0) >= 0 ? local : route.owner(reachableSlot(route));
@@ -50,7 +54,11 @@ final class SlotChooser {
         byte[] id = deduplicationIds.read(message);
         if (!isUnordered && Values.findProperty(message.buffer(), message.at(), QUEUE_ID, properties)) {
             int slot = Slots.of(ImplicitGroup.nameOf(message.buffer(), message.at()));
-            return route.owner(id == null ? slot : resends.firstSlot(destination, id, slot));
+            int first = id == null ? slot : resends.firstSlot(destination, id, slot);
+            // A repeat that will be stored must follow its own queue number, or it would be out of order there.
+            boolean isDropped =
+                    first != slot && (!deduplicationIds.isReusable() || door.deduplicatesResends(isTopic, destination));
+            return route.owner(isDropped ? first : slot);
         }
         if (id != null)
             return route.owner(

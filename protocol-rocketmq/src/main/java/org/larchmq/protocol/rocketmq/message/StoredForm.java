@@ -6,11 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.ImplicitGroup;
@@ -20,6 +22,7 @@ import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.protocol.message.MessageReader;
+import org.larchmq.routing.GroupTopicNames;
 
 /**
  * Converts between a {@link RocketMessage} and the stored layout. What has no place there goes into the opaque header:
@@ -27,12 +30,14 @@ import org.larchmq.protocol.message.MessageReader;
  * | bytes | field    | meaning                                                                         |
  * |     4 | checksum | CRC-32C of the body and properties; part of the deduplication id                |
  * |  rest | protobuf | 1 flag, 2 producer's IP address, 3 time of arrival, 4 map of system properties |
+ * |       |          | and first of all, if the key is new for every send: 5                           |
  * </pre>
  */
 @NullMarked
 public final class StoredForm {
     private static final int FLAG = 1, BORN_ADDRESS = 2, STORED_AT = 3, SYSTEM_PROPERTIES = 4;
     private static final String CORRELATION_ID = "JMSCorrelationID", TYPE = "JMSType", ID_PREFIX = "ID:";
+    private static final int BEFORE_NAME = 2, BEFORE_VALUE = 1;
     private static final Pattern WHITESPACE = Pattern.compile("\\s+");
 
     private StoredForm() {}
@@ -43,15 +48,13 @@ public final class StoredForm {
                 .timestamp(message.bornMillis())
                 .deliveryTime(message.deliveryMillis())
                 .bodyType(Bodies.storedType(message));
-        ProtoWriter extras = new ProtoWriter()
-                .number(FLAG, message.flag())
+        ProtoWriter extras = new ProtoWriter();
+        if (message.properties().containsKey(SystemProperties.KEY_PER_SEND))
+            extras.number(DeduplicationId.KEY_PER_SEND_FIELD, 1);
+        extras.number(FLAG, message.flag())
                 .bytes(BORN_ADDRESS, message.bornAddress())
                 .number(STORED_AT, message.storedMillis());
-        CRC32C checksum = new CRC32C();
-        checksum.update(message.body().duplicate());
         message.properties().forEach((name, value) -> {
-            checksum.update(name.getBytes(UTF_8));
-            checksum.update(value.getBytes(UTF_8));
             if (!store(name, value, builder)) extras.entry(SYSTEM_PROPERTIES, name, value);
         });
         if (message.queueId() >= 0) builder.property(ImplicitGroup.PROPERTY, message.queueId());
@@ -59,12 +62,25 @@ public final class StoredForm {
         return builder.opaque(
                 OptionalHeaders.ROCKETMQ,
                 ByteBuffer.allocate(Integer.BYTES + encoded.remaining())
-                        .putInt((int) checksum.getValue())
+                        .putInt(checksum(message))
                         .put(encoded)
                         .array());
     }
 
-    /** Returns whether the exact value can be read back from the builder's fields. */
+    /** The properties are sorted, because the Go client writes them in another order at each attempt. */
+    private static int checksum(RocketMessage message) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(message.body().duplicate());
+        new TreeMap<>(message.properties()).forEach((name, value) -> {
+            checksum.update(BEFORE_NAME);
+            checksum.update(name.getBytes(UTF_8));
+            checksum.update(BEFORE_VALUE);
+            checksum.update(value.getBytes(UTF_8));
+        });
+        return (int) checksum.getValue();
+    }
+
+    /** Returns false if the exact value must be kept in the opaque header. */
     private static boolean store(String name, String value, MessageBuilder builder) {
         switch (name) {
             case SystemProperties.TAG -> {
@@ -79,6 +95,9 @@ public final class StoredForm {
             case SystemProperties.PRIORITY -> {
                 builder.priority((int) Math.min(9, SystemProperties.number(name, value)));
                 return false;
+            }
+            case SystemProperties.POSITION, SystemProperties.KEY_PER_SEND -> {
+                return true;
             }
             case SystemProperties.UNIQUE_KEY -> builder.uniqueKey(value);
             case CORRELATION_ID -> builder.correlationId(value);
@@ -126,7 +145,7 @@ public final class StoredForm {
                         : opaque.position(Integer.BYTES));
         properties.putAll(extras.map(SYSTEM_PROPERTIES));
         Trail trail = stored.trail();
-        if (trail != null && trail.isDeadLetter()) properties.put(SystemProperties.ORIGINAL_TOPIC, trail.originName());
+        if (trail != null && (trail.isDeadLetter() || trail.attempts() > 0)) readFailure(trail, properties);
         long deliveryMillis = stored.stored().deliveryTimeMillis();
         long storedMillis = extras.has(STORED_AT) ? extras.number(STORED_AT) : stored.timestampMillis();
         return new RocketMessage(
@@ -138,6 +157,16 @@ public final class StoredForm {
                 stored.timestampMillis(),
                 Math.max(storedMillis, deliveryMillis),
                 deliveryMillis);
+    }
+
+    /** Adds the properties of a retry or dead letter. The client restores the message's topic from one of them. */
+    private static void readFailure(Trail trail, Map<String, String> properties) {
+        properties.put(SystemProperties.ORIGINAL_TOPIC, trail.originName());
+        properties.putIfAbsent(SystemProperties.ORIGINAL_ID, properties.getOrDefault(SystemProperties.UNIQUE_KEY, ""));
+        if (trail.isDeadLetter()) return;
+        String group = GroupTopicNames.groupOf(trail.subscription(), trail.originName());
+        properties.put(SystemProperties.REAL_TOPIC, GroupTopicNames.RETRY + group);
+        properties.put(SystemProperties.REAL_QUEUE, "0");
     }
 
     private static String rocketName(String name) {

@@ -27,10 +27,13 @@ public final class SystemProperties {
     public static final String REPLY_TO = "REPLY_TO_CLIENT";
     public static final String CLUSTER = "CLUSTER";
     public static final String ORIGINAL_ID = "ORIGIN_MESSAGE_ID";
+    public static final String REAL_TOPIC = "REAL_TOPIC", REAL_QUEUE = "REAL_QID";
     public static final String REGION = "MSG_REGION", TRACE_ON = "TRACE_ON";
     public static final String DEFAULT_REGION = "DefaultRegion";
     /** Ours, and never stored: identifies the original when a push consumer sends a copy to its retry topic. */
     public static final String POSITION = "__POSITION";
+    /** Ours, and never delivered: the producer's SDK draws a new {@link #UNIQUE_KEY} for every send. */
+    public static final String KEY_PER_SEND = "__KEY_PER_SEND";
 
     private static final String DELAY_LEVEL = "DELAY",
             DELAY_SECONDS = "TIMER_DELAY_SEC",
@@ -64,6 +67,7 @@ public final class SystemProperties {
             DELAY_MILLIS,
             DELIVER_AT,
             POSITION,
+            KEY_PER_SEND,
             "WAIT",
             "MIN_OFFSET",
             "MAX_OFFSET",
@@ -71,8 +75,8 @@ public final class SystemProperties {
             ORIGINAL_ID,
             "RECONSUME_TIME",
             "MAX_RECONSUME_TIMES",
-            "REAL_TOPIC",
-            "REAL_QID",
+            REAL_TOPIC,
+            REAL_QUEUE,
             REGION,
             TRACE_ON);
 
