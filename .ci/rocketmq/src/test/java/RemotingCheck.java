@@ -129,7 +129,7 @@ public final class RemotingCheck extends Scenarios implements TransactionListene
             admin.createAndUpdateTopicConfig(broker, new TopicConfig(topic));
         Message reused = message(topic, "sync");
         producer.send(reused);
-        producer.send(reused); // deduplicated
+        producer.send(reused); // the same id, and still a second message
         reused.setBody("reused".getBytes(UTF_8));
         producer.send(reused);
         CompletableFuture<SendResult> async = new CompletableFuture<>();
@@ -148,7 +148,7 @@ public final class RemotingCheck extends Scenarios implements TransactionListene
         producer.sendOneway(message(topic, "oneway"));
         producer.send(List.of(message(topic, "batch1"), message(topic, "batch2")));
         BlockingQueue<MessageExt> received = collect(consumer(topic, topic));
-        expect(List.of("async", "batch1", "batch2", "oneway", "reused", "sync"), sorted(take(received, 6)));
+        expect(List.of("async", "batch1", "batch2", "oneway", "reused", "sync", "sync"), sorted(take(received, 7)));
 
         Message delayed = message(topic, "delayed");
         delayed.setDelayTimeLevel(1);

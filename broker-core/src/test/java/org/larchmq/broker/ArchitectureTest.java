@@ -46,6 +46,7 @@ class ArchitectureTest {
             "schedule",
             "find",
             "retention",
+            "retry",
             "position",
             "send",
             "consume",

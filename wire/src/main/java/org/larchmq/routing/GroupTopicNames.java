@@ -1,6 +1,9 @@
 package org.larchmq.routing;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.Names;
+import org.larchmq.message.Trail;
 
 /**
  * The names of a consumer group's subscriptions, retry topic and dead-letter topic. Each shard fills its own partition of those two
@@ -9,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class GroupTopicNames {
     public static final String RETRY = "%RETRY%", DEAD_LETTERS = "%DLQ%";
+
+    private static final Pattern GROUP = Pattern.compile("[%|\\w.-]+");
 
     private GroupTopicNames() {}
 
@@ -40,5 +45,15 @@ public final class GroupTopicNames {
     /** Returns the group that a retry topic belongs to. */
     public static String ownerOf(String retryTopic) {
         return retryTopic.substring(RETRY.length());
+    }
+
+    /** Returns the topic that gets a copy of a message with this trail; empty unless it is a group's dead letter. */
+    public static String deadLetterTopicOf(Trail trail) {
+        if (!trail.isDeadLetter() || !trail.originKind().isTopic()) return "";
+        String group = groupOf(trail.subscription(), trail.originName());
+        String topic = DEAD_LETTERS + group;
+        // a group that fails its own dead letters would otherwise get them again and again
+        boolean isLoop = topic.equals(trail.originName());
+        return isLoop || !GROUP.matcher(group).matches() || topic.length() > Names.MAX_NAME_BYTES ? "" : topic;
     }
 }

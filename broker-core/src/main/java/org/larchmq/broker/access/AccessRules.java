@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Wildcards;
+import org.larchmq.routing.GroupTopicNames;
 
 /**
  * All users and roles of a broker. Only what a rule grants is allowed. Immutable: a change returns new rules, or throws an
@@ -112,7 +113,7 @@ public final class AccessRules {
     /** Like {@link #allows}, for a name whose wildcard characters are literal. */
     public boolean allowsLiteral(Caller caller, Permission permission, DestinationKind kind, String name) {
         return caller.user().equals(Caller.OWNER)
-                || match(caller, permission, granted -> granted.matches(kind, name, caller.user())) != null;
+                || matchLiteral(caller, permission, kind, name) != null;
     }
 
     /**
@@ -132,6 +133,10 @@ public final class AccessRules {
         String target =
                 kind.isTemporary() ? "temporary destinations" : (kind.isTopic() ? "topic '" : "queue '") + name + "'";
         if (isPattern(permission, kind, name)) target += " (one grant must cover the whole pattern)";
+        else if (readsGroupTopic(permission, kind, name))
+            target += GroupTopicNames.isRetry(name)
+                    ? " (the grant must cover all topics)"
+                    : " (the grant must name it, or cover all topics)";
         // a client chooses the name, so it must not get into a command that somebody may paste into a shell
         String pattern = kind.isTemporary() ? "'" + NamePattern.TEMPORARY + "'" : "PATTERN";
         return new Ruling(
@@ -162,12 +167,27 @@ public final class AccessRules {
     private record Match(Role role, Grant grant) {}
 
     private Match match(Caller caller, Permission permission, DestinationKind kind, String name) {
-        if (!isPattern(permission, kind, name))
-            return match(caller, permission, granted -> granted.matches(kind, name, caller.user()));
+        if (!isPattern(permission, kind, name)) return matchLiteral(caller, permission, kind, name);
         return match(
                 caller,
                 permission,
                 granted -> Wildcards.isCoveredBy(name, topic -> granted.matches(kind, topic, caller.user())));
+    }
+
+    /** A group's topics hold messages of any topic, so a pattern that happens to match their names does not open them. */
+    private Match matchLiteral(Caller caller, Permission permission, DestinationKind kind, String name) {
+        Predicate<NamePattern> matches = granted -> granted.matches(kind, name, caller.user());
+        if (!readsGroupTopic(permission, kind, name)) return match(caller, permission, matches);
+        Match everywhere = match(caller, permission, kind, Wildcards.ZERO_OR_MORE);
+        if (everywhere != null || GroupTopicNames.isRetry(name)) return everywhere;
+        return match(caller, permission, matches.and(granted -> granted.canonicalText().contains(GroupTopicNames.DEAD_LETTERS)));
+    }
+
+    private static boolean readsGroupTopic(Permission permission, DestinationKind kind, String name) {
+        return kind == DestinationKind.TOPIC
+                && permission != Permission.SEND
+                && permission != Permission.CREATE
+                && GroupTopicNames.isGroupTopic(name);
     }
 
     private static boolean isPattern(Permission permission, DestinationKind kind, String name) {

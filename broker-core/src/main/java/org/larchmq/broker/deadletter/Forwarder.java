@@ -9,6 +9,7 @@ import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.StoredPayload;
@@ -21,10 +22,12 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.trace.Tracer;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
+import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
@@ -56,7 +59,11 @@ public final class Forwarder {
     }
 
     /** Where a message goes. @param onlyFor id of the topic's subscription that it is for; 0 for all */
-    private record Target(Destination holder, int onlyFor) {}
+    private record Target(Destination holder, int onlyFor, long dueMillis) {
+        Target(Destination holder, int onlyFor) {
+            this(holder, onlyFor, 0);
+        }
+    }
 
     /** @param clockMillis ms since 1970 */
     public Forwarder(ShardState state, Journal journal, CommitLog log, Tracer tracer, LongSupplier clockMillis) {
@@ -105,7 +112,7 @@ public final class Forwarder {
         // a dead letter that expires is only archived: its origin and cause stay those of its failure
         boolean isArchived = hasExpired && known != null && known.isDeadLetter();
         Trail trail = isArchived ? known : trailOfFailure(message, stored, why);
-        int givenUpBy = isArchived ? givenUpBy(stored) : message.subscription().id();
+        int givenUpBy = isArchived ? givenUpBy(stored) : failedBy(message, stored);
         forward(message, stored, new Target(queue, 0), givenUpBy, trail);
         trace(
                 hasExpired ? TraceEvent.Type.EXPIRED : TraceEvent.Type.DEAD_LETTERED,
@@ -120,16 +127,89 @@ public final class Forwarder {
         MessageRef content = stored.message();
         String damage = parts.damage(content.buffer(), content.at(), content.size());
         Destination origin = message.destination();
+        boolean isRetry = isRetry(message, stored);
         return new Trail(
                 origin.kind(),
-                origin.isPattern() ? trailOf(message, stored).originName() : origin.name(),
-                message.subscription().terms().name(),
+                origin.isPattern() || isRetry ? trailOf(message, stored).originName() : origin.name(),
+                isRetry ? retriedName(message, stored) : message.subscription().terms().name(),
                 damage == null ? why.reason() : damage,
                 why.cause(),
                 why.attempts(),
                 clockMillis.getAsLong(),
                 why.consumer(),
                 stored.detour() == null ? 0 : stored.detour().trail().redriven());
+    }
+
+    /** Whether a message waits for a group in that group's retry topic, as the copy of another topic's message. */
+    public static boolean isRetry(WaitingMessage message, StoredPayload stored) {
+        if (!message.destination().isRetryTopic() || stored.trail() == null) return false;
+        String topic = message.destination().name();
+        String reader = GroupTopicNames.groupOf(message.subscription().terms().name(), topic);
+        return reader.equals(GroupTopicNames.ownerOf(topic)) && !topic.equals(stored.trail().originName());
+    }
+
+    private static String retriedName(WaitingMessage retry, StoredPayload stored) {
+        String group = GroupTopicNames.ownerOf(retry.destination().name());
+        return GroupTopicNames.subscription(group, stored.trail().originName());
+    }
+
+    /** Returns the subscription of a retry's original topic; null if it was deleted. */
+    public Subscription retriedFor(WaitingMessage retry, StoredPayload stored) {
+        Subscription found = state.findSubscription(true, "", retriedName(retry, stored));
+        return found != null && found.destination() == origin(stored.trail()) ? found : null;
+    }
+
+    /** The id of the subscription that a redrive is for. */
+    private int failedBy(WaitingMessage message, StoredPayload stored) {
+        if (!isRetry(message, stored)) return message.subscription().id();
+        Subscription origin = retriedFor(message, stored);
+        return origin == null ? givenUpBy(stored) : origin.id();
+    }
+
+    /**
+     * Moves a failed message to a retry topic.
+     *
+     * @param dueMillis 0 for now
+     */
+    public void retry(WaitingMessage message, StoredPayload stored, Destination topic, Failure why, long dueMillis) {
+        Trail trail = pending(trailOfFailure(message, stored, why), why.attempts());
+        forward(message, stored, new Target(topic, 0, dueMillis), failedBy(message, stored), trail);
+    }
+
+    /** Moves a retry back to its original topic, for one subscription, whose cursor counts the attempts from then on. */
+    public void returnRetry(WaitingMessage retry, StoredPayload stored, Subscription origin) {
+        forward(retry, stored, new Target(origin.destination(), origin.id()), origin.id(), pending(stored.trail(), 0));
+        trace(TraceEvent.Type.MOVED, retry, stored, origin.destination(), "");
+    }
+
+    /** Returns the trail of a failed message that is not a dead letter. */
+    private static Trail pending(Trail failed, int attempts) {
+        return new Trail(
+                failed.originKind(),
+                failed.originName(),
+                failed.subscription(),
+                "",
+                failed.cause(),
+                attempts,
+                failed.atMillis(),
+                failed.consumer(),
+                failed.redriven());
+    }
+
+    /** Copies a dead letter to its group's dead-letter topic. */
+    public void publishDeadLetter(StoredPayload stored, Destination topic) {
+        checkRoom();
+        append(stored, new Target(topic, 0), new Detour(0, Detour.IN_MEMORY, givenUpBy(stored), stored.trail()));
+    }
+
+    /** Returns a copy of a message; null if it is gone or corrupt, which delivery and the scrub report. */
+    public StoredPayload readIfIntact(WaitingMessage message) {
+        try {
+            return read(message);
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return null;
+        }
     }
 
     /** Settles a message that is given up and goes to no other queue. */
@@ -305,6 +385,9 @@ public final class Forwarder {
         Subscription from = message.subscription();
         boolean isLogged = !message.inMemory() && from.isDurable();
         long place = isLogged ? message.queueOffset() : Detour.IN_MEMORY;
+        // a retry's delivery time is that of its back-off, and does not follow it out of the retry topic
+        if (target.dueMillis != 0 || isRetry(message, stored))
+            stored.message().buffer().putLong(stored.message().at() + MessageLayout.DELIVERY_TIME, target.dueMillis);
         append(stored, target, new Detour(from.id(), place, givenUpBy, trail));
         if (message.inMemory()) state.settleInMemory(from, message.priority(), message.queueOffset());
         else if (!isLogged) state.settleSoft(from, message.priority(), message.queueOffset());
@@ -321,7 +404,9 @@ public final class Forwarder {
                         whole.givenUpBy(),
                         whole.trail().bare());
         int holder = target.holder.id();
-        long queueOffset = state.nextQueueOffset(holder, stored.message().priority());
+        long queueOffset = target.dueMillis != 0
+                ? MessageEntry.DELAYED
+                : state.nextQueueOffset(holder, stored.message().priority());
         // only an undecided half message goes to all subscriptions of a topic
         FanOut fanOut = target.onlyFor == 0
                 ? state.patterns().fanOut(target.holder, stored.message().priority())

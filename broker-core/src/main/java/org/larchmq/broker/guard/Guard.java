@@ -21,13 +21,15 @@ import org.larchmq.message.ProtocolException;
 public final class Guard {
     final Foundation shard;
     final Backlogs backlogs;
+    final String deadLetterQueue;
     final CreditPolicy credit;
     final SendingSessions sendingSessions;
     final ObjectMemory objects = new ObjectMemory(Runtime.getRuntime().maxMemory());
     private final Access access;
     private final Map<String, Account> accounts = new HashMap<>();
 
-    public Guard(Foundation shard, Access access, Backlogs backlogs) {
+    public Guard(Foundation shard, Access access, Backlogs backlogs, String deadLetterQueue) {
+        this.deadLetterQueue = deadLetterQueue;
         this.shard = shard;
         this.access = access;
         this.backlogs = backlogs;

@@ -21,6 +21,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.GroupTopicNames;
 
 /** Checks what one session does against the permissions and limits of its user, and slows it down. Shard thread only. */
 public final class SessionGuard {
@@ -71,7 +72,12 @@ public final class SessionGuard {
     // ---- permissions
 
     public boolean allows(Permission permission, DestinationKind kind, String name) {
-        return access.rules().allowsLiteral(client.caller(), permission, kind, name);
+        if (access.rules().allowsLiteral(client.caller(), permission, kind, name)) return true;
+        // a dead-letter topic has only messages of the broker-wide dead-letter queue
+        return (permission == Permission.CONSUME || permission == Permission.BROWSE)
+                && kind == DestinationKind.TOPIC
+                && GroupTopicNames.isDeadLetters(name)
+                && allows(permission, DestinationKind.QUEUE, room.deadLetterQueue);
     }
 
     public boolean allows(Permission permission, Destination destination) {

@@ -6,6 +6,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.Trail;
 import org.larchmq.store.log.EntryTime;
 
 /**
@@ -69,6 +70,11 @@ public record StoredPayload(
 
     static boolean isDeduplicated(ByteBuffer payload, int at) {
         return (payload.get(at + FLAGS_AT) & FLAG_DEDUPLICATED) != 0;
+    }
+
+    /** The trail of its detour; null when the message waits where it was sent to. */
+    public Trail trail() {
+        return detour == null ? null : detour.trail();
     }
 
     /** Writes all but the message. */

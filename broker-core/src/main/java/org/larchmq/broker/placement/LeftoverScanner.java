@@ -19,11 +19,13 @@ import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.ownership.ShardReport;
 import org.larchmq.broker.query.SelectedMessages;
+import org.larchmq.broker.retry.GroupTopicRegistry;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.routing.Routes;
 import org.larchmq.store.io.StoreException;
 
@@ -60,6 +62,7 @@ final class LeftoverScanner {
                 .toList();
         List<String> sample = lost.stream().limit(1).map(Destination::name).toList();
         List<String> stored = contents(lost);
+        stored.addAll(pendingRetries(lost));
         if (lost.isEmpty() || !stored.isEmpty()) {
             reply.accept(ShardReport.ofObstacles(stored).withItems(sample));
             return;
@@ -72,8 +75,21 @@ final class LeftoverScanner {
         }
         runScans(scans, () -> {
             found.addAll(contents(lost)); // dead letters may have been redriven meanwhile
+            found.addAll(pendingRetries(lost));
             reply.accept(ShardReport.ofObstacles(List.copyOf(found)).withItems(sample));
         });
+    }
+
+    /** A retry needs its original subscription on this shard, for its rules and for a redrive. */
+    private List<String> pendingRetries(List<Destination> lost) {
+        return lost.stream()
+                .flatMap(topic -> topic.subscriptions().stream())
+                .map(each -> GroupTopicNames.groupOf(each.terms().name(), each.destination().name()))
+                .distinct()
+                .map(group -> state.findSubscription(true, "", GroupTopicRegistry.readerName(GroupTopicNames.RETRY + group)))
+                .filter(reader -> reader != null && reader.hasOutstanding())
+                .map(reader -> reader.destination() + " has pending retries")
+                .toList();
     }
 
     private boolean isLost(Routes next, DestinationKind kind, String name) {

@@ -45,7 +45,7 @@ final class Partitions {
 
     /** A cheap test that rules out most destinations. */
     static boolean mayAffect(String pattern, Destination destination) {
-        if (destination.isTraceTopic()) return false;
+        if (destination.isTraceTopic() || destination.isGroupTopic()) return false;
         return RulePatterns.covers(pattern, destination.name())
                 || (destination.isTopic() && Wildcards.isPattern(destination.name()));
     }

@@ -22,6 +22,7 @@ import org.larchmq.broker.settings.LossPrevention;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.message.Wildcards;
+import org.larchmq.routing.GroupTopicNames;
 
 /**
  * Says what is set for a destination. What an administrator sets while the broker runs counts from the next question on.
@@ -38,6 +39,8 @@ public final class DestinationPolicy {
 
     private static final Effective DEFAULT_RETENTION =
             new Effective(DestinationSettings.RETENTION_TIME, "3d", "default for RocketMQ topics");
+    private static final Effective ONE_QUEUE =
+            new Effective(DestinationSettings.ROCKETMQ_QUEUES, "1", "fixed for retry and dead-letter topics");
 
     private final BrokerSettings.Destinations configured;
     private final RunTimeSettings runTime;
@@ -118,6 +121,8 @@ public final class DestinationPolicy {
         if (Destination.isTraceTopic(pattern.isTopic(), pattern.name()) && !TRACE_TOPIC_DEFAULTS.containsKey(setting)) {
             return Optional.of(prefix + "the trace topic takes only retention.time and retention.size");
         }
+        if (setting == ONE_QUEUE.setting && GroupTopicNames.isGroupTopic(pattern.name()) && !value.equals(1))
+            return Optional.of(prefix + "a retry or dead-letter topic has one queue");
         if (pattern.isTopic()) return Optional.empty();
         if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
             return Optional.of(
@@ -338,6 +343,7 @@ public final class DestinationPolicy {
                 isPattern ? runTimeRules.covering(destination) : runTimeRules.of(isTopic, destination),
                 "run time ",
                 found);
+        if (isTopic && GroupTopicNames.isGroupTopic(destination)) found.put(ONE_QUEUE.setting, ONE_QUEUE);
         return found;
     }
 
@@ -386,5 +392,11 @@ public final class DestinationPolicy {
         names.addAll(runTimeRules.deadLetterQueues());
         if (former != null) names.addAll(former.expiryQueues);
         return Set.copyOf(names);
+    }
+
+    /** The dead-letter queue of the destinations for which no rule names another. */
+    public String brokerWideDeadLetterQueue() {
+        DestinationSetting<String> setting = DestinationSettings.DEAD_LETTER_QUEUE;
+        return setting.read(configured.ofAll().getOrDefault(setting, setting.defaultText()));
     }
 }

@@ -1,6 +1,7 @@
 package org.larchmq.broker.position;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.session.Answer;
@@ -22,6 +23,7 @@ final class PendingRequest {
     private final int requestId;
     private final long startedNanos;
     private Runnable finished;
+    private UnaryOperator<Answer> filter = UnaryOperator.identity();
     private boolean isFinished;
 
     /** @param requestId 0 if the client wants no answer */
@@ -52,6 +54,11 @@ final class PendingRequest {
             earlier.run();
             task.run();
         };
+    }
+
+    /** Has the answer pass through a function when it is sent. */
+    void filterAnswer(UnaryOperator<Answer> function) {
+        filter = function;
     }
 
     void run(Step step) {
@@ -86,7 +93,7 @@ final class PendingRequest {
     }
 
     private void send(Answer answer) {
-        if (wantsAnswer() && !client.hasEnded()) client.output().answered(requestId, answer);
+        if (wantsAnswer() && !client.hasEnded()) client.output().answered(requestId, filter.apply(answer));
     }
 
     private void finish() {

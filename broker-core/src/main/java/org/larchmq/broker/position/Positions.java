@@ -8,6 +8,7 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.loop.WarningPace;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.retry.FailedMessages;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -29,10 +30,12 @@ public final class Positions {
     final WaitingReads waiting;
     final QueueReader reader;
     final GroupCommits commits;
+    final FailedMessages failures;
     final WarningPace warnings;
     private final QueueAssigner assigner;
 
-    public Positions(Foundation shard, DestinationPolicy policy, Topology topology, Dispatcher dispatcher, Backlogs backlogs, OwedWork owed) {
+    public Positions(Foundation shard, DestinationPolicy policy, Topology topology, Dispatcher dispatcher, Backlogs backlogs, OwedWork owed, FailedMessages failures) {
+        this.failures = failures;
         this.shard = shard;
         this.policy = policy;
         this.topology = topology;

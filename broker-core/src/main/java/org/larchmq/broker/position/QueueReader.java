@@ -24,6 +24,7 @@ import org.larchmq.broker.session.PositionAnswer.Message;
 import org.larchmq.broker.session.PositionAnswer.Status;
 import org.larchmq.broker.session.PositionRequest.Read;
 import org.larchmq.broker.session.TraceEvent;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.PositionScan;
 import org.larchmq.broker.state.ShardState;
@@ -163,7 +164,8 @@ final class QueueReader {
         Tracer tracer = dispatcher.tracer();
         if (group == null || !tracer.isOn()) return;
         MessageRef stored = new MessageRef(message.encoded(), 0, message.encoded().limit());
-        if (tracer.sent(group, position.row(), false, null, stored, client.describe(), message.attempts() + 1))
+        Destination origin = dispatcher.forwarder().origin(message.trail());
+        if (tracer.sent(group, position.row(), false, origin, stored, client.describe(), message.reconsumeTimes() + 1))
             tracer.seen(group, position.priority(), position.row(), false);
     }
 

@@ -20,6 +20,7 @@ import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.PositionRequest.Commit;
 import org.larchmq.broker.session.PositionRequest.CommitMode;
+import org.larchmq.broker.session.PositionRequest.Fail;
 import org.larchmq.broker.session.PositionRequest.FindTime;
 import org.larchmq.broker.session.PositionRequest.Open;
 import org.larchmq.broker.session.PositionRequest.Read;
@@ -30,6 +31,7 @@ import org.larchmq.broker.topology.TopicQueues;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.GroupTopicNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,7 @@ public final class SessionPositions {
     private final Client client;
     private final SessionDestinations destinations;
     private final SessionGuard guard;
+    private final SessionRetries retries;
     private int pending;
 
     public SessionPositions(Positions services, Client client, SessionDestinations destinations) {
@@ -58,6 +61,7 @@ public final class SessionPositions {
         this.client = client;
         this.destinations = destinations;
         this.guard = destinations.guard();
+        this.retries = new SessionRetries(services.dispatcher, services.failures, guard);
     }
 
     public void handle(int requestId, PositionRequest request) {
@@ -66,7 +70,9 @@ public final class SessionPositions {
         new PendingRequest(shard, client, requestId, () -> pending -= weight).run(call -> {
             guard.reserve(OpenObject.POSITION_REQUEST, pending);
             shard.journal().require(FeatureLevel.V3, "an offset in a RocketMQ queue");
-            if (request instanceof Open open) open(open);
+            if (request instanceof Open open && !SessionRetries.isOwnRetryTopic(open)) open(open);
+            if (request instanceof Read read && GroupTopicNames.isRetry(read.topic()))
+                call.filterAnswer(answer -> retries.filter(read, answer));
             dispatch(call, request);
         });
     }
@@ -77,12 +83,18 @@ public final class SessionPositions {
 
     private void dispatch(PendingRequest call, PositionRequest request) {
         if (client.hasEnded()) return;
+        if (GroupTopicNames.isGroupTopic(request.topic()) && shard.state().find(true, request.topic()) == null) {
+            authorize(request);
+            SessionRetries.answerAsEmpty(call, request, again -> dispatch(again, request));
+            return;
+        }
         Destination topic = authorizedTopic(request);
         boolean keepsMessages = topic.retention() != null || TopicQueues.hasRocketMqClients(topic);
         if (topic.positions() == null && (keepsMessages || request instanceof Commit)) services.assigner().start(topic);
         if (topic.positions() != null && !topic.positions().isCurrent() && !staysWithinQueue(topic, request)) awaitNumbering(call, request, topic);
         else if (request instanceof Read read) new ReadStep(services, read, () -> readable(read)).run(call);
         else if (request instanceof Commit commit) commit(call, commit, topic);
+        else if (request instanceof Fail fail) fail(call, fail, topic);
         else if (request instanceof FindTime find) findTime(call, find, topic);
         else if (request instanceof Open) call.answerWhenCommitted(describe(topic, request));
         else call.answer(describe(topic, request));
@@ -91,6 +103,7 @@ public final class SessionPositions {
     /** Whether the answer cannot depend on messages that have no position yet. */
     private boolean staysWithinQueue(Destination topic, PositionRequest request) {
         if (request instanceof Commit commit) return commit.mode() != CommitMode.RESET;
+        if (request instanceof Fail) return true;
         if (!(request instanceof Read read)) return false;
         QueueView view = view(topic, read, read.queue());
         return view.hasHad(read.offset()) && read.offset() < view.max();
@@ -106,14 +119,19 @@ public final class SessionPositions {
 
     private Destination authorizedTopic(PositionRequest request) {
         String name = request.topic();
-        guard.require(permissionFor(request), TOPIC, name);
+        authorize(request);
         destinations.routes().requireReadable(TOPIC, name);
         Destination topic = shard.state().find(true, name);
         if (topic != null && topic.kind() == TOPIC && !topic.isTraceTopic()) return topic;
         throw new ProtocolException(ErrorCode.INVALID_DESTINATION, "the topic '" + Names.checkName(name) + "' does not exist");
     }
 
+    private void authorize(PositionRequest request) {
+        if (!retries.checksEachMessage(request)) guard.require(permissionFor(request), TOPIC, request.topic());
+    }
+
     private Permission permissionFor(PositionRequest request) {
+        if (request instanceof Fail) return Permission.CONSUME;
         if (request instanceof Commit commit) return commit.mode() == CommitMode.RESET ? Permission.MANAGE : Permission.CONSUME;
         if (request instanceof Read && !request.group().isEmpty()) return Permission.CONSUME;
         if (guard.allows(Permission.BROWSE, TOPIC, request.topic())) return Permission.BROWSE;
@@ -134,6 +152,10 @@ public final class SessionPositions {
 
     /** Creates the group, or removes its selector, which would settle messages that a read's own filter wants. */
     private void join(Destination topic, PositionRequest request) {
+        if (SessionRetries.isOwnRetryTopic(request) && !request.group().isEmpty()) {
+            services.failures.topics().openRetries(topic.name());
+            return;
+        }
         Subscription existing = group(topic, request);
         if (existing != null && (existing.terms().selector().isEmpty() || services.dispatcher.isInUse(existing))) return;
         var consumer = new ConsumerRequest(
@@ -182,7 +204,20 @@ public final class SessionPositions {
                     "offset " + commit.offset() + " is outside " + view + "; commit one from " + view.min() + " to " + view.max());
         }
         if (view.group() == null || commit.mode() != CommitMode.RESET) join(topic, commit);
-        services.commits.commit(call, view(topic, commit, commit.queue()), commit.offset(), commit.mode());
+        QueueView joined = view(topic, commit, commit.queue());
+        if (retries.checksEachMessage(commit)) {
+            // moving back would replay the messages of other topics too
+            PendingRequest.Step advance = next -> services.commits.commit(next, joined, commit.offset(), CommitMode.ADVANCE);
+            retries.returnHidden(call, joined, joined.firstUnsettled(joined.group()), commit.offset(), advance);
+        } else {
+            services.commits.commit(call, joined, commit.offset(), commit.mode());
+        }
+    }
+
+    private void fail(PendingRequest call, Fail report, Destination topic) {
+        if (group(topic, report) == null) join(topic, report);
+        services.assigner().start(topic);
+        retries.fail(call, view(topic, report, report.queue()), report);
     }
 
     private Answer describe(Destination topic, PositionRequest request) {

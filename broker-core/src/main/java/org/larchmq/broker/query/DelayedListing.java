@@ -50,7 +50,8 @@ public final class DelayedListing {
             next = place.text();
             if (place.destinationId() != destination.id() || !filter.time().contains(place.dueMillis())) continue;
             readBytes += place.entryBytes();
-            MessageRef message = read(place);
+            StoredPayload stored = read(place);
+            MessageRef message = stored.message();
             if (matches(selector, message)) {
                 found.add(new StoredView(
                         "",
@@ -58,7 +59,7 @@ public final class DelayedListing {
                         false,
                         MessagePreview.copy(message, Integer.MAX_VALUE),
                         MessagePreview.bodyBytes(message),
-                        Optional.empty()));
+                        Optional.ofNullable(stored.trail())));
             }
         }
         shard.cycle().schedule(); // renews the selector budget
@@ -67,10 +68,13 @@ public final class DelayedListing {
 
     /** Copies a part of a body; only a large one has several. Returns empty if the destination has no such delayed message or part. */
     public Optional<byte[]> bodyPart(boolean isTopic, String name, MessageId id, int part) {
-        int destinationId = Listings.find(shard.state(), isTopic, name).id();
-        DelayedPlace place = shard.state().schedule().find(id.producerId(), id.sequence());
-        if (place == null || place.destinationId() != destinationId) return Optional.empty();
-        MessageRef message = read(place);
+        Destination wanted = Listings.find(shard.state(), isTopic, name);
+        DelayedPlace place = shard.state().schedule().findWithRetries(id.producerId(), id.sequence());
+        if (place == null) return Optional.empty();
+        Destination holder = shard.state().destination(place.destinationId());
+        // the retries of one message by several groups have the same body
+        if (holder != wanted && !(holder.isRetryTopic() && wanted.isRetryTopic())) return Optional.empty();
+        MessageRef message = read(place).message();
         if (!message.isLarge()) {
             if (part > 0) return Optional.empty();
             byte[] whole = new byte[MessagePreview.bodyBytes(message)];
@@ -85,9 +89,8 @@ public final class DelayedListing {
         return Optional.of(new ByteReader(body).getBytes(body.remaining()));
     }
 
-    private MessageRef read(DelayedPlace place) {
-        return StoredPayload.of(shard.log().read(place.physicalOffset(), place.entryBytes()))
-                .message();
+    private StoredPayload read(DelayedPlace place) {
+        return StoredPayload.of(shard.log().read(place.physicalOffset(), place.entryBytes()));
     }
 
     private static boolean matches(@Nullable Selector selector, MessageRef message) {

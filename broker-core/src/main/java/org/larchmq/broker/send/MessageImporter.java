@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.Detour;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
+import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -26,6 +30,7 @@ import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Wildcards;
+import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -165,6 +170,10 @@ public final class MessageImporter {
 
     private boolean publish(Client client, ImportedMessage message, Destination target, MessageRef content) {
         Trail trail = message.trail();
+        if (trail != null && target.isRetryTopic()) {
+            storeRetry(message, trail, target, content);
+            return true;
+        }
         if (trail != null && (!target.isTopic() || trail.outlivesExpiration())) {
             holders.storeWithTrail(target, trail, message, content);
             return true;
@@ -184,6 +193,20 @@ public final class MessageImporter {
         return sends.writer.store(client, target, content, id, isScheduled);
     }
 
+    /** A retry keeps its trail, which has its original topic and its attempts. */
+    private void storeRetry(ImportedMessage message, Trail trail, Destination topic, MessageRef content) {
+        shard.journal().require(FeatureLevel.V3, "a retry topic");
+        boolean isScheduled = content.deliveryTimeMillis() > shard.clock().currentTimeMillis();
+        Answer.Refused refused = sends.admission.admitCopy(topic, content, isScheduled);
+        if (refused != null) throw new ProtocolException(refused.code(), refused.why());
+        if (isScheduled) {
+            var detour = new Detour(0, Detour.IN_MEMORY, 0, trail);
+            shard.journal().appendAccepted(new MessageForwarded(topic.id(), topic.id(), 0, MessageEntry.DELAYED, detour, content));
+        } else {
+            holders.storeWithTrail(topic, trail, message, content);
+        }
+    }
+
     /** A delayed message is read, moved and cancelled by its id alone, so a copy must not share that with its original. */
     private void makeIdUnique(MessageRef content) {
         while (shard.state().schedule().find(content.producerId(), content.sequence()) != null) {
@@ -198,7 +221,9 @@ public final class MessageImporter {
     private void checkPlacement(ImportedMessage message) {
         boolean isDeadLetter = !message.isTopic()
                 && (message.trail() != null || ownership.routes().localQueues().contains(message.name()));
-        if (!isDeadLetter && !message.namesHolders()) ownership.requireOwner(message.name(), message.content());
+        boolean isOfGroup = message.isTopic() && GroupTopicNames.isGroupTopic(message.name());
+        if (!isDeadLetter && !isOfGroup && !message.namesHolders())
+            ownership.requireOwner(message.name(), message.content());
         else
             ownership.requireStorable(
                     message.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE, message.name());

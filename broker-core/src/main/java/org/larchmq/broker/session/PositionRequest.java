@@ -80,7 +80,7 @@ public sealed interface PositionRequest {
     /**
      * Reports that a group has failed the message at a position. It is settled there, and copied to this shard's partition of the
      * group's retry topic or to the dead-letter queue. Answers DONE when that is durable. Needs {@code consume} on the message's
-     * original topic.
+     * original topic. A message that the group has settled, and that is not retained, is refused with CONSUMER_UNKNOWN.
      *
      * @param messageId without {@code ID:}; unless it is empty, another message at the position is refused
      * @param attempts the failed deliveries that the client has counted; the broker's count applies if it is higher

@@ -43,6 +43,10 @@ import org.larchmq.broker.query.Budgets;
 import org.larchmq.broker.retention.RetentionManager;
 import org.larchmq.broker.retention.RetentionQuota;
 import org.larchmq.broker.retention.SeekHandler;
+import org.larchmq.broker.retry.DeadLetterPublisher;
+import org.larchmq.broker.retry.FailedMessages;
+import org.larchmq.broker.retry.GroupTopicRegistry;
+import org.larchmq.broker.retry.RetrySweep;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.schedule.ExpirySweep;
 import org.larchmq.broker.schedule.ForwardedExpiry;
@@ -57,6 +61,7 @@ import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.sharding.Sharding;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.broker.subscription.SubscriptionCoordinator;
@@ -126,6 +131,8 @@ public final class Shard {
     private final PatternLifecycle patterns;
     private final RetentionQuota retentionQuota;
     private final RetentionManager retention;
+    private final RetrySweep retries;
+    private final DeadLetterPublisher deadLetters;
     private final Relocation relocation;
     private final Positions positions;
     private final AccessReview review;
@@ -181,6 +188,7 @@ public final class Shard {
         destinations.onCreated(destination -> {
             missingSettings.created(destination);
             retention.applyTo(destination);
+            watchFailures(destination);
         });
         this.relocation = new Relocation(core, dispatcher, store.logSettings(), throttle, checkpointer::takeSoon);
         this.owed = new OwedWork(around.loop(), cycle, this::fail);
@@ -200,7 +208,13 @@ public final class Shard {
         configureTracing();
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
         this.patterns = new PatternLifecycle(core, destinations);
-        Rooms rooms = rooms(topology(destinations), admission, sessions);
+        Topology topology = topology(destinations);
+        var groupTopics = new GroupTopicRegistry(state, topology);
+        var failures = new FailedMessages(core, dispatcher, redelivery, groupTopics, settings.schedule().max());
+        this.retries = new RetrySweep(core, dispatcher, failures);
+        this.deadLetters = new DeadLetterPublisher(
+                core, dispatcher.forwarder(), groupTopics, destinationPolicy.brokerWideDeadLetterQueue());
+        Rooms rooms = rooms(topology, admission, sessions, failures);
         this.positions = rooms.positions();
         writer.beforeEachBatch(positions.assigner()::assignNewRows);
         checkpointer.onSegmentsDeleted(() -> {
@@ -267,14 +281,15 @@ public final class Shard {
                 new DestinationLookup(state, ownership, queries));
     }
 
-    private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {
+    private Rooms rooms(Topology topology, Admission admission, Sessions sessions, FailedMessages failures) {
         Deduplicator deduplicator =
                 new Deduplicator(core, destinationPolicy, dispatcher.tracer(), bounds.deduplicationMaxIds());
         MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher, deduplicator);
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, owed);
-        Guard guard = new Guard(core, settings.authenticator().access(), backlogs);
+        Guard guard = new Guard(
+                core, settings.authenticator().access(), backlogs, destinationPolicy.brokerWideDeadLetterQueue());
         Finder finder = new Finder(core, dispatcher, destinationPolicy, checkpointer.indexer(), traces);
         Branches branches = new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed));
         return new Rooms(
@@ -294,7 +309,12 @@ public final class Shard {
                         core, dispatcher, destinationPolicy, backlogs, guard, owed, finder, sessions::consuming),
                 finder,
                 new ClientFinds(finder, guard.access()),
-                new Positions(core, destinationPolicy, topology, dispatcher, backlogs, owed));
+                new Positions(core, destinationPolicy, topology, dispatcher, backlogs, owed, failures));
+    }
+
+    private void watchFailures(Destination destination) {
+        retries.watch(destination);
+        deadLetters.watch(destination);
     }
 
     private void configureTracing() {
@@ -309,6 +329,7 @@ public final class Shard {
         new Redeliveries(dispatcher).recovered();
         retention.applyToAll();
         placement.begin();
+        List.copyOf(state.destinations()).forEach(this::watchFailures);
         delayed.start();
         halves.begin();
         crossShard.resume();

@@ -11,6 +11,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageRef;
+import org.larchmq.routing.GroupTopicNames;
 
 /** A queue or topic: up to ten lanes (one per JMS priority in use) and the subscriptions on them. Shard thread only. */
 public final class Destination {
@@ -308,6 +309,16 @@ public final class Destination {
 
     public static boolean isTraceTopic(boolean isTopic, String name) {
         return isTopic && name.equals(TRACE_TOPIC);
+    }
+
+    /** Whether it is a consumer group's retry topic. */
+    public boolean isRetryTopic() {
+        return isGroupTopic() && GroupTopicNames.isRetry(name);
+    }
+
+    /** Whether it is a consumer group's retry topic or dead-letter topic. */
+    public boolean isGroupTopic() {
+        return isTopic() && !isPattern() && GroupTopicNames.isGroupTopic(name);
     }
 
     public boolean isTraceTopic() {

@@ -3,6 +3,7 @@ package org.larchmq.broker.state;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
+import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 
@@ -13,6 +14,7 @@ final class Forwards {
     private final Publisher publisher;
     private final Cursors cursors;
     private final LargeMessages large;
+    private final DeadLetterProgress deadLetters = new DeadLetterProgress();
     private final NewMessage message = new NewMessage();
 
     Forwards(Directory directory, Topology topology, Publisher publisher, Cursors cursors, LargeMessages large) {
@@ -23,7 +25,15 @@ final class Forwards {
         this.large = large;
     }
 
+    DeadLetterProgress deadLetters() {
+        return deadLetters;
+    }
+
     void apply(long physicalOffset, int entryBytes, ForwardEntry entry) {
+        if (entry instanceof ForwardEntry.DeadLettersPublished published) {
+            deadLetters.apply(published);
+            return;
+        }
         if (!(entry instanceof MessageForwarded forwarded)) throw ShardState.noRule(entry);
         Detour detour = forwarded.detour();
         MessageRef content = forwarded.message();
@@ -36,7 +46,11 @@ final class Forwards {
         if (content.isLarge()) large.stored(physicalOffset, content.buffer(), content.at());
         message.set(holder.id(), false, content).at(physicalOffset, entryBytes);
         if (detour.trail().outlivesExpiration()) message.expirationMillis = NewMessage.NEVER;
+        boolean isDelayed = forwarded.queueOffset() == MessageEntry.DELAYED;
+        if (isDelayed) message.deliverAtMillis = NewMessage.dueMillis(content);
         publisher.publish(message, forwarded.queueOffset(), forwarded.fanOut());
+        if (isDelayed) return;
+        if (!holder.isTopic()) deadLetters.arrived(detour.trail());
         if (holder.retention() != null && (!content.isPersistent() || isRedrive(detour, holder))) {
             holder.retention().release(content.priority(), forwarded.queueOffset(), forwarded.queueOffset() + 1);
         }

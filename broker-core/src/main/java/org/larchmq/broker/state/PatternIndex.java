@@ -83,6 +83,7 @@ public final class PatternIndex {
                 || topic == null
                 || topic.kind() != DestinationKind.TOPIC
                 || topic.isPattern()
+                || topic.isGroupTopic()
                 || topic.isTraceTopic()) return List.of();
         return matchesByTopic.computeIfAbsent(topic, absent -> match(absent.name()));
     }

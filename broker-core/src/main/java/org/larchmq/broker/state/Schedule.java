@@ -130,6 +130,12 @@ public final class Schedule implements StatePart {
 
     /** Where a message waits for its delivery time; null when it does not. */
     public DelayedPlace find(long producerId, long sequence) {
+        DelayedPlace found = findWithRetries(producerId, sequence);
+        return found == null || directory.find(found.destinationId()).isRetryTopic() ? null : found;
+    }
+
+    /** Like {@link #find}, but also finds any of the retries that share a delivered message's id, which its sender cannot cancel. */
+    public DelayedPlace findWithRetries(long producerId, long sequence) {
         DelayedMessage found = delayed.withId(producerId, sequence);
         return found == null || isOrphan(found) ? null : DelayedPlace.of(found);
     }

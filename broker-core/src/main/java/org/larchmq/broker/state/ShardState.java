@@ -105,6 +105,7 @@ public final class ShardState implements StateMachine {
                 topology,
                 retentions,
                 released,
+                forwards.deadLetters(),
                 arrivals,
                 settings,
                 settings.access(),
@@ -300,6 +301,10 @@ public final class ShardState implements StateMachine {
 
     public ReleasedPartitions released() {
         return released;
+    }
+
+    public DeadLetterProgress deadLetters() {
+        return forwards.deadLetters();
     }
 
     public PatternIndex patterns() {

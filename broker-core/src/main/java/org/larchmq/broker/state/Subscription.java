@@ -195,6 +195,13 @@ public final class Subscription {
         if (interest != null) interest.noteMessage(priority);
     }
 
+    /** Whether any message is unsettled, including those that are scheduled or not committed yet. */
+    public boolean hasOutstanding() {
+        return destination.delayedMessages() > 0
+                || unsettled() > 0
+                || destination.lanes().stream().anyMatch(lane -> lane.logged().endOffset() > lane.visibleEnd());
+    }
+
     /** Messages not settled yet, in the log and in memory. */
     public long unsettled() {
         long sum = 0;

@@ -18,6 +18,7 @@ import org.larchmq.broker.topology.Topology;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.GroupTopicNames;
 
 /** Validates and authorizes one session's requests to the {@link SubscriptionCoordinator}, and answers them. */
 @NullMarked
@@ -120,7 +121,7 @@ public final class SessionSubscriptions {
     private final class UserAuthorizer implements SubscriptionCoordinator.Authorizer {
         @Override
         public void checkCreate(SubscriptionDefinition wanted, boolean topicExists, boolean replaces) {
-            if (!topicExists && !wanted.isPattern()) {
+            if (!topicExists && !wanted.isPattern() && !GroupTopicNames.isDeadLetters(wanted.topic())) {
                 guard.require(Permission.CREATE, DestinationKind.TOPIC, wanted.topic());
                 topology.destinations().checkCreatable(DestinationKind.TOPIC, wanted.topic());
             }

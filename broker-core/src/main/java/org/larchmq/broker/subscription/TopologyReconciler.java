@@ -138,7 +138,8 @@ public final class TopologyReconciler {
     /** Only an explicit deletion discards messages. */
     private boolean isObsolete(Subscription local) {
         SubscriptionDefinition definition = ownership.definition(SubscriptionName.of(local));
-        if (definition == null) return !ownership.isMain() && local.unsettled() == 0;
+        if (definition == null)
+            return !ownership.isMain() && !local.destination().isRetryTopic() && local.unsettled() == 0;
         return definition.state() == State.DELETING || (local.unsettled() == 0 && mayClean.getAsBoolean());
     }
 

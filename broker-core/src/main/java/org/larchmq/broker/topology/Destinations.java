@@ -12,6 +12,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.GroupTopicNames;
 
 /** Finds queues and topics by name, and makes those that are missing, within the limits. Shard thread only. */
 public final class Destinations {
@@ -44,7 +45,7 @@ public final class Destinations {
 
     public void checkCreatable(DestinationKind kind, String name) {
         if (kind.isTemporary() || TemporaryDestinations.isReserved(name)) throw noTemporary(name);
-        if (!settings.destinations().createOnFirstUse()) {
+        if (!createsOnFirstUse() && !(kind.isTopic() && GroupTopicNames.isGroupTopic(name))) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
                     "the " + (kind.isTopic() ? "topic '" : "queue '") + name
@@ -54,6 +55,7 @@ public final class Destinations {
     }
 
     public void enableDefaultRetention(Destination topic) {
+        if (topic.isGroupTopic()) journal.require(FeatureLevel.V3, "a retry or dead-letter topic");
         TopicQueues.start(journal, topic);
         if (topic.hasDefaultRetention() || topic.kind().isTemporary()) return;
         journal.require(FeatureLevel.V2, "retention");

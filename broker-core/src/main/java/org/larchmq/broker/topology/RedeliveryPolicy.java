@@ -2,7 +2,6 @@ package org.larchmq.broker.topology;
 
 import org.larchmq.broker.delivery.RedeliveryRules;
 import org.larchmq.broker.policy.DestinationPolicy;
-import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.DestinationSettings.Exhausted;
 import org.larchmq.broker.settings.DestinationSettings.Ordering;
@@ -42,19 +41,33 @@ public final class RedeliveryPolicy implements RedeliveryRules {
 
     @Override
     public int maxDeliveries(Subscription subscription) {
-        return hasGroupDefault(subscription, DestinationSettings.MAX_DELIVERIES)
-                ? GROUP_MAX_DELIVERIES
+        return subscription.isGroup()
+                ? maxGroupDeliveries(subscription.destination(), 0)
                 : maxDeliveries(subscription.destination());
     }
 
-    private boolean hasGroupDefault(Subscription subscription, DestinationSetting<?> setting) {
-        return subscription.isGroup() && policy.isDefault(subscription.destination(), setting);
+    /** @param clientLimit replaces the default, and can only lower a limit that is set; 0 for none */
+    public int maxGroupDeliveries(Destination topic, int clientLimit) {
+        if (policy.isDefault(topic, DestinationSettings.MAX_DELIVERIES))
+            return clientLimit > 0 ? clientLimit : GROUP_MAX_DELIVERIES;
+        return clientLimit > 0 ? Math.min(clientLimit, maxDeliveries(topic)) : maxDeliveries(topic);
+    }
+
+    /** The delay of a copy in a retry topic. By default it starts at RocketMQ's third level. */
+    public long retryTopicDelayMillis(Destination topic, int attempts) {
+        return groupDelayMillis(topic, attempts, 2);
+    }
+
+    private long groupDelayMillis(Destination topic, int attempts, int skippedLevels) {
+        return policy.isDefault(topic, DestinationSettings.REDELIVERY_DELAYS)
+                ? GROUP_DELAYS.after(Math.min(attempts, RedeliveryDelays.MOST) + skippedLevels)
+                : delayMillis(topic, attempts);
     }
 
     @Override
     public long delayMillis(Subscription subscription, int attempts) {
-        return hasGroupDefault(subscription, DestinationSettings.REDELIVERY_DELAYS)
-                ? GROUP_DELAYS.after(attempts)
+        return subscription.isGroup()
+                ? groupDelayMillis(subscription.destination(), attempts, 0)
                 : delayMillis(subscription.destination(), attempts);
     }
 

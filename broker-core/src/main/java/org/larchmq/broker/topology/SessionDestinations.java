@@ -26,6 +26,7 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.GroupTopicNames;
 
 /**
  * The destinations that one session has opened by name, and uses by number from then on; its temporary ones end with it.
@@ -143,6 +144,10 @@ public final class SessionDestinations {
         }
         if (kind.isTemporary()) throw Destinations.noTemporary(name);
         guard.require(use, kind, name);
+        if (use == Permission.CONSUME && kind.isTopic() && GroupTopicNames.isDeadLetters(name)) {
+            topology.destinations().declare(true, name); // its consumers need no permission to create it
+            return state.find(true, name);
+        }
         boolean mayCreate = topology.destinations().createsOnFirstUse() && guard.allows(Permission.CREATE, kind, name);
         if (!mayCreate && routes.follows()) topology.missingPartitions().lookUp(kind, name);
         checkMayCreate(kind, name);

@@ -113,7 +113,7 @@ public final class TopicSubscriptions {
         return create(topic, terms, token); // one entry ends the durable one that is there, and makes the other
     }
 
-    Subscription openGroup(Destination topic, SubscriptionTerms terms, Subscription existing, GroupStart start) {
+    public Subscription openGroup(Destination topic, SubscriptionTerms terms, Subscription existing, GroupStart start) {
         journal.require(FeatureLevel.V2, "a consumer group");
         if (existing == null) {
             checkCount(state.durableSubscriptions());

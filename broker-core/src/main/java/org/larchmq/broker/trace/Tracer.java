@@ -63,12 +63,16 @@ public final class Tracer {
     private boolean mayTrace(Subscription subscription) {
         return active != null
                 && !subscription.isRetention()
-                && (subscription.destination().isPattern() || isTraced(subscription.destination()));
+                && (holdsOtherTopics(subscription.destination()) || isTraced(subscription.destination()));
     }
 
-    /** The events of a wildcard subscription belong to the topic that the message was sent to. */
+    private static boolean holdsOtherTopics(Destination holder) {
+        return holder.isPattern() || holder.isRetryTopic();
+    }
+
+    /** The events of a wildcard subscription or retry topic belong to the topic that the message was sent to. */
     private static Destination ownerOf(Destination holder, @Nullable Destination sentTo) {
-        return holder.isPattern() && sentTo != null ? sentTo : holder;
+        return holdsOtherTopics(holder) && sentTo != null ? sentTo : holder;
     }
 
     /** Records an event that concerns a whole destination. */

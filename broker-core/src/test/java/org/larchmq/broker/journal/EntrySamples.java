@@ -171,6 +171,7 @@ public final class EntrySamples {
                 new PositionEntry.GroupQueuesSet(8, 0xF0, 1),
                 new DeduplicationEntry.WindowTrimmed(7, 1000),
                 new DeduplicationEntry.WindowCopied(7, 3, 257, 256, cancelledId),
+                new ForwardEntry.DeadLettersPublished(7, 4, 9),
                 new DeduplicationEntry.DuplicatesDropped(11, List.of(1L << 41)),
                 new HalfDecided(
                         -5,

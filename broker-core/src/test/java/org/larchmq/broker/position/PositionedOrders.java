@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.TreeMap;
 import org.larchmq.broker.retention.RetainedOrders;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.PositionAnswer.Batch;
 import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.PositionRequest.CommitMode;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Reply;
+import org.larchmq.broker.shard.Worker;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
 
 /** A simulated broker whose topic "orders" is read by position. */
@@ -76,5 +79,17 @@ abstract class PositionedOrders extends RetainedOrders {
 
     final Reply commit(int queue, long offset, CommitMode mode) {
         return ask(new PositionRequest.Commit("orders", GROUP, queue, offset, mode));
+    }
+
+    final Worker acknowledgingMember(String selector, int credit) {
+        Worker worker = new Worker(broker);
+        var request = new ConsumerRequest(
+                Worker.ID,
+                new ConsumerRequest.Source(DestinationKind.TOPIC, "orders", selector),
+                ConsumerRequest.Terms.ofGroup(GROUP, ConsumerRequest.GroupStart.AUTO),
+                ConsumerRequest.Handling.ACKNOWLEDGED,
+                new ConsumerRequest.Credit(credit, Integer.MAX_VALUE));
+        succeed(then -> worker.client.session.consume(worker.client.request(then), request));
+        return worker;
     }
 }

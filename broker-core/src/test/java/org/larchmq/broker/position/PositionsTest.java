@@ -19,7 +19,6 @@ import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.PositionEntry;
 import org.larchmq.broker.session.Answer;
-import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.PositionAnswer.Batch;
@@ -28,22 +27,9 @@ import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.Worker;
-import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 
 class PositionsTest extends PositionedOrders {
-    private Worker acknowledgingMember(String selector, int credit) {
-        Worker worker = new Worker(broker);
-        var request = new ConsumerRequest(
-                Worker.ID,
-                new ConsumerRequest.Source(DestinationKind.TOPIC, "orders", selector),
-                ConsumerRequest.Terms.ofGroup(GROUP, ConsumerRequest.GroupStart.AUTO),
-                ConsumerRequest.Handling.ACKNOWLEDGED,
-                new ConsumerRequest.Credit(credit, Integer.MAX_VALUE));
-        succeed(then -> worker.client.session.consume(worker.client.request(then), request));
-        return worker;
-    }
-
     private List<Answer> await(PositionRequest.Read read) {
         List<Answer> answers = new ArrayList<>();
         producer.session.positions(producer.request(reply -> answers.add(reply.answer())), read);

@@ -15,6 +15,7 @@ import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Wildcards;
+import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.Slots;
 import org.larchmq.server.monitor.Address;
@@ -98,7 +99,8 @@ final class ShardedSends {
     private static String owner(Routes routes, ImportedMessage message) {
         Trail trail = message.trail();
         boolean followsOrigin = message.isTopic()
-                ? message.namesHolders() && Wildcards.isPattern(message.name())
+                ? GroupTopicNames.isRetry(message.name())
+                        || (message.namesHolders() && Wildcards.isPattern(message.name()))
                 : routes.localQueues().contains(message.name());
         return owner(routes, trail != null && followsOrigin ? trail.originName() : message.name(), message.content());
     }

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession.TopicUse;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ErrorCode;
@@ -35,6 +37,13 @@ public final class Publisher {
     private final EdgeSession session;
     private final Map<String, Address> prepared = new HashMap<>(2);
     private final Map<String, Preparation> preparing = new HashMap<>(2);
+
+    /**
+     * The result of a send.
+     *
+     * @param first the position of the first message; null if it has none yet, is in a queue, or was a duplicate
+     */
+    public record Stored(List<MessageId> ids, PositionAnswer.@Nullable At first) {}
 
     /** The requests that wait for one topic. Reading pauses for them, but briefly: the topic's shard may be down. */
     private final class Preparation {
@@ -62,6 +71,7 @@ public final class Publisher {
     public Publisher(EdgeConnection connection, EdgeSession session) {
         this.connection = connection;
         this.session = session;
+        session.wantPositions();
     }
 
     /**
@@ -75,7 +85,7 @@ public final class Publisher {
             next.accept(known);
             return;
         }
-        Address address = Topics.address(topic);
+        Address address = Topics.target(topic);
         long sizeBytes = held.stream().mapToLong(RocketMessage::heapBytes).sum();
         connection.memory().reserve(sizeBytes);
         Preparation preparation = preparing.computeIfAbsent(topic, absent -> startPreparing(topic, address));
@@ -105,7 +115,7 @@ public final class Publisher {
     }
 
     /** Stores all messages or none, and reports their ids when they are durable. */
-    public void send(String topic, List<RocketMessage> messages, Reply reply, Consumer<List<MessageId>> stored) {
+    public void send(String topic, List<RocketMessage> messages, Reply reply, Consumer<Stored> stored) {
         List<MessageBuilder> builders = new ArrayList<>(messages.size());
         for (RocketMessage message : messages) builders.add(StoredForm.toBuilder(message));
         List<MessageId> ids = new ArrayList<>(messages.size());
@@ -114,7 +124,7 @@ public final class Publisher {
                 if (refused.code() == ErrorCode.INVALID_DESTINATION) prepared.remove(topic);
                 reply.refuse(refused);
             } else {
-                stored.accept(ids);
+                stored.accept(new Stored(ids, answer instanceof PositionAnswer.At first ? first : null));
             }
         };
         prepare(topic, messages, reply, address -> {

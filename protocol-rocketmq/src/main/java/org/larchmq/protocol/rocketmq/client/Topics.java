@@ -8,11 +8,12 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.message.Address;
+import org.larchmq.routing.GroupTopicNames;
 
 /** Maps RocketMQ's topic and group names to destinations and subscriptions. */
 @NullMarked
 public final class Topics {
-    public static final String RETRY = "%RETRY%", DEAD_LETTERS = "%DLQ%";
+    public static final String RETRY = GroupTopicNames.RETRY, DEAD_LETTERS = GroupTopicNames.DEAD_LETTERS;
     /** The SDKs allow neither ':' nor '/' in a name, so this stands for {@code queue://}. */
     private static final String QUEUE = "%QUEUE%";
 
@@ -41,13 +42,18 @@ public final class Topics {
                 "the broker manages '" + topic + "' itself; fail a message to have it retried or dead-lettered");
     }
 
+    /** Like {@link #address}, for a producer, which may address one group through its retry topic. */
+    static Address target(String topic) {
+        return topic.startsWith(RETRY) ? Address.topic(checkName(topic)) : address(topic);
+    }
+
     static String nameOf(DestinationKind kind, String name) {
         return kind.isTopic() ? name : QUEUE + name;
     }
 
     /** The group's name alone would collide between its topics. */
     public static String subscription(String group, String topic) {
-        return checkName(group) + "@" + topic;
+        return GroupTopicNames.subscription(checkName(group), topic);
     }
 
     /** A group's dead-letter topic is its part of the dead-letter queue. */

@@ -53,7 +53,7 @@ final class GrpcClient {
         this.sdk = sdk;
         this.publisher = new Publisher(connection, session);
         this.transactions = new TransactionalMessages(connection, session, publisher, this::checkTransaction);
-        this.producer = new ProducerCalls(session, publisher, transactions, settings.maxBodyBytes());
+        this.producer = new ProducerCalls(session, publisher, transactions, settings.maxBodyBytes(), sdk);
         this.receivers = new Receivers(host, settings, beforeFlush);
         this.consumer = new ConsumerCalls(receivers, session::timeMillis, sdk);
         // Check-backs need the telemetry stream, which a client with several connections has on only one.

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
+import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -13,6 +14,7 @@ import org.larchmq.protocol.rocketmq.client.TransactionalMessages;
 import org.larchmq.protocol.rocketmq.message.ProtoMessage;
 import org.larchmq.protocol.rocketmq.message.ProtoWriter;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
+import org.larchmq.protocol.rocketmq.message.SystemProperties;
 import org.larchmq.protocol.session.EdgeSession;
 
 /** The calls of producers. The protocol has no producer groups, so a transactional message's group is its topic. */
@@ -32,11 +34,11 @@ final class ProducerCalls {
 
     /** What a response needs of a message, whose body is not kept until then. */
     private record Receipt(String uniqueKey, boolean isDelayed) {
-        ProtoWriter encode(String topic, MessageId id) {
+        ProtoWriter encode(String topic, MessageId id, long offset) {
             return Status.OK
                     .response()
                     .string(MESSAGE_ID, uniqueKey)
-                    .number(OFFSET, id.sequence())
+                    .number(OFFSET, offset)
                     .string(RECALL_HANDLE, isDelayed ? Publisher.recallHandle(topic, id, uniqueKey) : null);
         }
     }
@@ -45,8 +47,10 @@ final class ProducerCalls {
     private final Publisher publisher;
     private final TransactionalMessages transactions;
     private final int maxBodyBytes;
+    private final Sdk sdk;
 
-    ProducerCalls(EdgeSession session, Publisher publisher, TransactionalMessages transactions, int maxBodyBytes) {
+    ProducerCalls(EdgeSession session, Publisher publisher, TransactionalMessages transactions, int maxBodyBytes, Sdk sdk) {
+        this.sdk = sdk;
         this.session = session;
         this.publisher = publisher;
         this.transactions = transactions;
@@ -64,10 +68,13 @@ final class ProducerCalls {
         List<Receipt> receipts = new ArrayList<>(messages.size());
         for (RocketMessage message : messages)
             receipts.add(new Receipt(message.uniqueKey(), message.deliveryMillis() > 0));
-        publisher.send(topic, messages, call, ids -> {
+        publisher.send(topic, messages, call, stored -> {
             ProtoWriter response = Status.OK.response();
-            for (int i = 0; i < ids.size(); i++)
-                response.message(ENTRIES, receipts.get(i).encode(topic, ids.get(i)));
+            for (int i = 0; i < receipts.size(); i++) {
+                // the later messages of a batch may be in other queues
+                long offset = i == 0 && stored.first() != null ? stored.first().offset() : PositionRequest.NONE;
+                response.message(ENTRIES, receipts.get(i).encode(topic, stored.ids().get(i), offset));
+            }
             call.respond(response);
         });
     }
@@ -83,6 +90,8 @@ final class ProducerCalls {
                             || !GrpcMessages.topic(encoded).equals(topic)))
                 throw ProtocolException.malformed("a batch must have one topic, and no transactional message");
             bytesLeft -= message.body().remaining();
+            // The other SDKs keep the id in the message object, so a repeated one may be a deliberate second send.
+            if (sdk == Sdk.NEW_ID_PER_SEND) message.properties().put(SystemProperties.KEY_PER_SEND, "");
             messages.add(message);
         }
         return messages;
@@ -95,7 +104,7 @@ final class ProducerCalls {
             transactions.decide(topic, id, Knowledge.UNKNOWN, false, answer -> {});
             call.respond(Status.OK
                     .response()
-                    .message(ENTRIES, receipt.encode(topic, id).string(TRANSACTION_ID, id.toString())));
+                    .message(ENTRIES, receipt.encode(topic, id, PositionRequest.NONE).string(TRANSACTION_ID, id.toString())));
         });
     }
 

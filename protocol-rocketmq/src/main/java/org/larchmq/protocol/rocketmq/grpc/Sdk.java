@@ -5,6 +5,8 @@ import org.jspecify.annotations.NullMarked;
 /** The SDKs that need answers of their own, by the header {@code x-mq-language}. */
 @NullMarked
 enum Sdk {
+    /** Java, Go, C# and Node.js, which calls itself HTTP. */
+    NEW_ID_PER_SEND,
     PYTHON,
     RUST,
     OTHER;
@@ -13,6 +15,7 @@ enum Sdk {
         return switch (language) {
             case "PYTHON" -> PYTHON;
             case "RUST" -> RUST;
+            case "JAVA", "GO", "DOTNET", "HTTP" -> NEW_ID_PER_SEND;
             default -> OTHER;
         };
     }
@@ -22,7 +25,7 @@ enum Sdk {
      * cache, and Rust's repeats the call forever, ahead of its other retries.
      */
     boolean toleratesStaleHandles() {
-        return this == OTHER;
+        return this != PYTHON && this != RUST;
     }
 
     /** Python checks an asynchronous send against the route's message types, whereas older SDKs fail on a type that is new to them. */

@@ -35,8 +35,9 @@ public final class SystemProperties {
     /** Ours, and never delivered: the producer's SDK draws a new {@link #UNIQUE_KEY} for every send. */
     public static final String KEY_PER_SEND = "__KEY_PER_SEND";
 
-    private static final String DELAY_LEVEL = "DELAY",
-            DELAY_SECONDS = "TIMER_DELAY_SEC",
+    public static final String DELAY_LEVEL = "DELAY";
+
+    private static final String DELAY_SECONDS = "TIMER_DELAY_SEC",
             DELAY_MILLIS = "TIMER_DELAY_MS",
             DELIVER_AT = "TIMER_DELIVER_MS";
 

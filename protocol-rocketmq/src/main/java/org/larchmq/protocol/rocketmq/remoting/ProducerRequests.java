@@ -7,9 +7,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.connection.EdgeConnection;
@@ -18,6 +19,7 @@ import org.larchmq.protocol.rocketmq.client.Publisher;
 import org.larchmq.protocol.rocketmq.client.TransactionalMessages;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
+import org.larchmq.protocol.rocketmq.message.SystemProperties;
 import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 import org.larchmq.protocol.session.EdgeSession;
 
@@ -66,37 +68,49 @@ final class ProducerRequests {
         List<RocketMessage> messages = request.messages(maxBodyBytes, bornAddress, session.timeMillis());
         RocketMessage first = messages.get(0);
         String topic = request.topic();
-        Consumer<List<MessageId>> stored = confirmation(topic, first, response);
+        Consumer<Publisher.Stored> stored = confirmation(topic, first, response);
         if (messages.size() > 1 && messages.stream().anyMatch(RocketMessage::isTransactional))
             throw ProtocolException.malformed("a batch cannot have a transactional message");
         if (messages.size() > 1) publisher.send(topic, messages, response, stored);
-        else if (request.isReply()) replies.reply(first, response, stored);
+        else if (request.isReply()) replies.reply(first, response, ids -> stored.accept(new Publisher.Stored(ids, null)));
         else if (first.isTransactional())
-            transactions.prepare(request.producerGroup(), topic, first, response, id -> stored.accept(List.of(id)));
+            transactions.prepare(request.producerGroup(), topic, first, response, id -> stored.accept(new Publisher.Stored(List.of(id), null)));
         else if (ReplyQueue.isRequest(first))
             replies.expectReply(first, response, () -> publisher.send(topic, messages, response, stored));
         else publisher.send(topic, messages, response, stored);
     }
 
     /** The callback does not keep the message in memory. */
-    private Consumer<List<MessageId>> confirmation(String topic, RocketMessage first, Response response) {
+    private Consumer<Publisher.Stored> confirmation(String topic, RocketMessage first, Response response) {
         int queueId = first.queueId();
         String uniqueKey = first.uniqueKey();
         boolean isDelayed = first.deliveryMillis() > 0;
         boolean isTransactional = first.isTransactional();
-        return ids -> {
+        return stored -> {
+            MessageId id = stored.ids().get(0);
+            PositionAnswer.At position = stored.first();
             Map<String, Object> fields = new HashMap<>(8);
-            fields.put(
-                    "msgId",
-                    ids.size() == 1
-                            ? offsetId(ids.get(0))
-                            : ids.stream().map(this::offsetId).collect(Collectors.joining(",")));
-            fields.put("queueId", queueId);
-            fields.put("queueOffset", ids.get(0).sequence());
+            fields.put("msgId", offsetIds(topic, stored));
+            fields.put("queueId", position != null ? position.queue() : queueId);
+            if (isTransactional) fields.put("queueOffset", id.sequence());
+            else fields.put("queueOffset", position != null ? position.offset() : PositionRequest.NONE);
+            fields.put(SystemProperties.REGION, SystemProperties.DEFAULT_REGION);
+            fields.put(SystemProperties.TRACE_ON, "true");
             if (isTransactional) fields.put("transactionId", uniqueKey);
-            if (isDelayed) fields.put("recallHandle", Publisher.recallHandle(topic, ids.get(0), uniqueKey));
+            if (isDelayed) fields.put("recallHandle", Publisher.recallHandle(topic, id, uniqueKey));
             response.succeed(fields);
         };
+    }
+
+    /** A message with a position gets the offset id that its consumers will derive. A batch takes consecutive offsets. */
+    private String offsetIds(String topic, Publisher.Stored stored) {
+        PositionAnswer.At first = stored.first();
+        StringJoiner ids = new StringJoiner(",");
+        for (int i = 0; i < stored.ids().size(); i++) {
+            if (first == null) ids.add(offsetId(stored.ids().get(i)));
+            else ids.add(storeHostHex + HEX.toHexDigits(PackedPosition.pack(topic, first.queue(), first.offset() + i)));
+        }
+        return ids.toString();
     }
 
     private static long commitLogOffset(MessageId id) {
@@ -146,6 +160,6 @@ final class ProducerRequests {
 
     void recall(Json fields, Response response) {
         publisher.recall(
-                fields.text("recallHandle"), response, uniqueKey -> response.succeed(Map.of("msgId", uniqueKey)));
+                fields.text("recallHandle"), response, uniqueKey -> response.succeed(Map.of("msgId", uniqueKey, SystemProperties.REGION, SystemProperties.DEFAULT_REGION)));
     }
 }

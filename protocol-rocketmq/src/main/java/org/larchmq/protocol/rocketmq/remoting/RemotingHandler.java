@@ -15,7 +15,6 @@ import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.connection.ProtocolHandler;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.client.RequestAuthenticator;
-import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 import org.larchmq.protocol.session.EdgeSession;
@@ -23,7 +22,7 @@ import org.larchmq.protocol.session.EdgeSession;
 /** Decodes, authenticates and dispatches a connection's requests. Each user on the connection has one session. */
 @NullMarked
 final class RemotingHandler implements ProtocolHandler {
-    private record UserSession(ProducerRequests producers, ConsumerRequests consumers) {}
+    private record UserSession(RetryRequests retries, ProducerRequests producers, ConsumerRequests consumers) {}
 
     private final EdgeConnection connection;
     private final RocketMqSettings settings;
@@ -83,6 +82,7 @@ final class RemotingHandler implements ProtocolHandler {
         return sessions.computeIfAbsent(caller.user(), user -> {
             EdgeSession session = connection.openSession(caller, "RocketMQ remoting");
             return new UserSession(
+                    new RetryRequests(session),
                     new ProducerRequests(connection, session, settings, out),
                     new ConsumerRequests(connection, session, settings, out, beforeFlush::add, orderly));
         });
@@ -96,9 +96,12 @@ final class RemotingHandler implements ProtocolHandler {
                     RequestCode.SEND_REPLY_MESSAGE,
                     RequestCode.SEND_REPLY_MESSAGE_V2 -> {
                 SendRequest send = new SendRequest(request);
-                if (send.topic().startsWith(Topics.RETRY))
+                if (!send.isCopyOfFailure()) session.producers.send(send, response);
+                else if (!session.retries.sendCopy(send, response))
                     session.consumers.retries().sentCopy(send, response);
-                else session.producers.send(send, response);
+            }
+            case RequestCode.CONSUMER_SEND_MESSAGE_BACK -> {
+                if (!session.retries.sendBack(request.fields(), response)) session.consumers.dispatch(request, response);
             }
             case RequestCode.END_TRANSACTION -> session.producers.endTransaction(request.fields(), response);
             case RequestCode.RECALL_MESSAGE -> session.producers.recall(request.fields(), response);

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.message.BodyEncoding;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
 import org.larchmq.protocol.rocketmq.message.SystemProperties;
@@ -20,6 +21,8 @@ import org.larchmq.protocol.rocketmq.message.SystemProperties;
 record SendRequest(Command command) {
     private static final int COMPRESSED = 1;
     private static final int MAX_BATCH_MESSAGES = 65_536;
+    private static final int FIRST_RETRY_LEVEL = 3;
+    private static final String CONSUMERS_PRODUCER = "CLIENT_INNER_PRODUCER";
 
     private String name(String full, String letter) {
         return command.code() == RequestCode.SEND_MESSAGE || command.code() == RequestCode.SEND_REPLY_MESSAGE
@@ -58,6 +61,22 @@ record SendRequest(Command command) {
     /** For the copy of a failed message: whether the consumer has used up its retries. */
     boolean isExhausted() {
         return number("reconsumeTimes", "j") >= command.fields().number(name("maxReconsumeTimes", "l"), Long.MAX_VALUE);
+    }
+
+    /** Whether a push consumer sends it to have a failed message retried, as opposed to an application's producer. */
+    boolean isCopyOfFailure() {
+        return topic().startsWith(Topics.RETRY) && producerGroup().endsWith(CONSUMERS_PRODUCER);
+    }
+
+    /** Older orderly consumers leave the last delivery out of their count, but not out of the delay level that they derive. */
+    int failedDeliveries() {
+        long byLevel = SystemProperties.time(properties(), SystemProperties.DELAY_LEVEL) - FIRST_RETRY_LEVEL + 1;
+        return (int) Math.min(Integer.MAX_VALUE - 1, Math.max(number("reconsumeTimes", "j"), byLevel));
+    }
+
+    /** Returns -1 if the request states none. */
+    long maxReconsumeTimes() {
+        return command.fields().number(name("maxReconsumeTimes", "l"), -1);
     }
 
     /** Returns at least one message. */

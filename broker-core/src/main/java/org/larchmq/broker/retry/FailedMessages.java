@@ -1,0 +1,137 @@
+package org.larchmq.broker.retry;
+
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.deadletter.Failure;
+import org.larchmq.broker.deadletter.Forwarder;
+import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.SettlementEntry.Returned;
+import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.PositionRequest;
+import org.larchmq.broker.session.TraceEvent;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.Traffic;
+import org.larchmq.broker.topology.RedeliveryPolicy;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Trail;
+import org.larchmq.routing.GroupTopicNames;
+
+/**
+ * Retries and dead-letters the messages of groups that commit offsets. Such a group cannot leave one message unsettled, so a retry is
+ * a scheduled copy in its retry topic. The copy keeps the message's id, and its trail has the original topic and the attempts.
+ */
+@NullMarked
+public final class FailedMessages {
+    private static final String ORPHANED = "its subscription was deleted before the retry";
+
+    /** Each attempt that a returned retry keeps takes one entry. */
+    private static final int MAX_RETURNED_ATTEMPTS = 100;
+
+    private final Foundation shard;
+    private final Dispatcher dispatcher;
+    private final Forwarder forwarder;
+    private final RedeliveryPolicy rules;
+    private final GroupTopicRegistry topics;
+    private final long maxScheduled;
+
+    public FailedMessages(
+            Foundation shard,
+            Dispatcher dispatcher,
+            RedeliveryPolicy rules,
+            GroupTopicRegistry topics,
+            long maxScheduled) {
+        this.shard = shard;
+        this.dispatcher = dispatcher;
+        this.forwarder = dispatcher.forwarder();
+        this.rules = rules;
+        this.topics = topics;
+        this.maxScheduled = maxScheduled;
+    }
+
+    public GroupTopicRegistry topics() {
+        return topics;
+    }
+
+    /** Settles a message and copies it, in one entry. The rules are those of its original topic. */
+    public void fail(WaitingMessage message, StoredPayload stored, PositionRequest.Fail report, String consumer) {
+        requireRoom(message);
+        Destination origin = originalTopic(message, stored);
+        Trail trail = stored.trail();
+        int earlier = message.cursor().attempts(message.queueOffset()) + (trail == null ? 0 : trail.attempts());
+        int attempts = Math.max(report.attempts(), earlier + 1);
+        OnReturn outcome = report.outcome();
+        String reason = outcome.isDeadLetter() ? outcome.deadLetterReason() : Failure.SPENT;
+        var failure = new Failure(reason, outcome.cause(), attempts, consumer);
+        if (outcome.isDeadLetter() || attempts >= rules.maxGroupDeliveries(origin, report.maxDeliveries())) {
+            dispatcher.trace(TraceEvent.Type.RETURNED, message, outcome.cause());
+            deadLetter(message, origin, failure);
+        } else if (outcome.retryAfterMillis() == OnReturn.AS_SET) {
+            retry(message, stored, failure, rules.retryTopicDelayMillis(origin, attempts));
+        } else {
+            retry(message, stored, failure, outcome.retryAfterMillis());
+        }
+    }
+
+    private void retry(WaitingMessage message, StoredPayload stored, Failure failure, long delayMillis) {
+        if (delayMillis > 0 && shard.state().schedule().size() >= maxScheduled) {
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED,
+                    "a retry cannot be scheduled: " + maxScheduled + " messages already are; raise schedule.max");
+        }
+        Subscription failed = message.subscription();
+        String group = GroupTopicNames.groupOf(failed.terms().name(), failed.destination().name());
+        if (group.isEmpty())
+            throw new ProtocolException(
+                    ErrorCode.ILLEGAL_STATE, "only a subscription that is named GROUP@TOPIC has a retry topic");
+        Destination retries = topics.openRetries(GroupTopicNames.RETRY + group).destination();
+        long dueMillis = shard.clock().currentTimeMillis() + delayMillis;
+        if (dispatcher.tracer().isOn()) {
+            String detail = failure.cause() + "; retry at " + Instant.ofEpochMilli(dueMillis) + " in " + retries;
+            dispatcher.trace(TraceEvent.Type.RETURNED, message, detail);
+        }
+        forwarder.retry(message, stored, retries, failure, delayMillis == 0 ? 0 : dueMillis);
+    }
+
+    /** Moves a due retry back to the subscription that failed it, or to the dead-letter queue if that was deleted. */
+    public void returnToOrigin(WaitingMessage retry, StoredPayload stored) {
+        requireRoom(retry);
+        Trail trail = stored.trail();
+        Subscription origin = forwarder.retriedFor(retry, stored);
+        if (origin == null) {
+            var failure = new Failure(ORPHANED, trail.cause(), trail.attempts(), trail.consumer());
+            deadLetter(retry, originalTopic(retry, stored), failure);
+            return;
+        }
+        long row = shard.state().nextQueueOffset(origin.destination().id(), retry.priority());
+        forwarder.returnRetry(retry, stored, origin);
+        // the former client's limit may have been higher, and this retry was promised
+        int attempts = Math.min(trail.attempts(), Math.min(rules.maxDeliveries(origin) - 1, MAX_RETURNED_ATTEMPTS));
+        for (int i = 0; i < attempts; i++)
+            Returned.appendTo(shard.journal(), origin.id(), retry.priority(), OffsetRanges.of(row), true);
+    }
+
+    private void deadLetter(WaitingMessage message, Destination origin, Failure failure) {
+        if (!forwarder.giveUp(message, rules.queueOf(origin), failure))
+            throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "the message is corrupt; run 'larchmq repair'");
+        origin.count(Traffic.Event.DEAD_LETTERED, 1);
+    }
+
+    private Destination originalTopic(WaitingMessage message, StoredPayload stored) {
+        Destination origin = Forwarder.isRetry(message, stored) ? forwarder.origin(stored.trail()) : null;
+        return origin != null ? origin : message.subscription().destination();
+    }
+
+    /** The copy of a settled message frees nothing, so it may not use the space that is reserved for consumers. */
+    private void requireRoom(WaitingMessage message) {
+        boolean isSettled = message.cursor().isSettled(message.queueOffset());
+        if (isSettled ? shard.log().acceptsMessages() : forwarder.hasRoomFor(message)) return;
+        throw new ProtocolException(
+                ErrorCode.DISK_FULL, "the disk has no room for the copy of a failed message; free space first");
+    }
+}
