@@ -173,7 +173,7 @@ final class QueueReader {
     private ProtocolException corrupt(QueueView view, long offset, StoreException cause) {
         String what = "The message at offset " + offset + " in " + view + " is corrupt";
         String remedy = "run 'larchmq repair', or reset the consumer's offset to " + (offset + 1);
-        if (warnings.permits(what)) LOG.error("LMQ241 {}, and consumers stop before it: {}. Remedy: {}", what, cause.getMessage(), remedy);
+        if (warnings.permits(what)) LOG.error("LMQ241 {}, and consumers stop before it: {}", what, cause.getMessage());
         return new ProtocolException(ErrorCode.ILLEGAL_STATE, what + "; " + remedy);
     }
 }

@@ -101,7 +101,7 @@ class PositionsTest extends PositionedOrders {
         pass(1_200);
         assertRedirected((Batch) brief.get(0), Status.READ, 0);
 
-        admin("destination delete topic://orders");
+        admin("destination delete topic orders");
         pass(1_000);
         assertThat(longer).singleElement().isInstanceOf(Answer.Refused.class);
     }
