@@ -35,13 +35,13 @@ record ClusterStrikes(
         List<Node> victims = victims(fault.victims, leader);
         ClusterChanges.Step harm = () -> {
             begin(fault.harm, victims);
-            if (fault.victims == Victims.LEADER && fault.harm.isGentle()) cluster.awaitLeader(cluster.without(victims));
+            if (fault.victims == Victims.LEADER && fault.harm.keepsClients()) cluster.awaitLeader(cluster.without(victims));
         };
         long faultNanos = System.nanoTime();
         if (fault.victims == Victims.FOLLOWERS) {
             harm.run();
             Thread.sleep(FOLLOWER_MILLIS);
-        } else if (fault.harm.isGentle()) {
+        } else if (fault.harm.keepsClients()) {
             changes.whileHandingOver(harm);
         } else {
             changes.silenceLeader(harm);
