@@ -41,6 +41,7 @@ class ArchitectureTest {
             "delivery",
             "backlog",
             "guard",
+            "group",
             "topology",
             "subscription",
             "schedule",

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.larchmq.broker.commit.CommitLedger;
 import org.larchmq.broker.commit.DeliveryTurn;
 import org.larchmq.broker.deadletter.Forwarder;
@@ -69,6 +70,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final DeferredFeeds deferred = new DeferredFeeds();
     private boolean wereDeferredSkipped;
     private final Map<Subscription, Feed> feeds = new IdentityHashMap<>();
+    private ToIntFunction<Subscription> positionReaders = subscription -> 0;
     /** Those about which the state has noted something since the last turn. */
     private final ArrayDeque<Feed> withNews = new ArrayDeque<>();
 
@@ -133,10 +135,15 @@ public final class Dispatcher implements DeliveryTurn {
         whenCommitted(feed::returnsDone);
     }
 
-    /** Number of open consumers of a subscription. */
+    /** Sets the count of the consumers that read a subscription by position, and so are not part of its feed. */
+    public void countReadersWith(ToIntFunction<Subscription> readers) {
+        positionReaders = readers;
+    }
+
+    /** Number of open consumers of a subscription, including those that read by position. */
     public int consumers(Subscription subscription) {
         Feed feed = feeds.get(subscription);
-        return feed == null ? 0 : feed.consumers();
+        return (feed == null ? 0 : feed.consumers()) + positionReaders.applyAsInt(subscription);
     }
 
     /** Whether somebody holds messages of a subscription, or may get some; see {@link Feed#isInUse}. */

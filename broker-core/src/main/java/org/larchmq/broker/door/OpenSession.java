@@ -6,6 +6,7 @@ import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
 import org.larchmq.broker.find.ClientFinds;
+import org.larchmq.broker.group.SessionGroups;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.ownership.SessionRoutes;
@@ -21,6 +22,7 @@ import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
+import org.larchmq.broker.session.GroupRequest;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
@@ -57,6 +59,7 @@ public final class OpenSession implements BrokerSession {
     private final SessionSubscriptions subscriptions;
     private final SessionSends sends;
     private final SessionConsumers consumers;
+    private final SessionGroups groups;
     private final SessionSettlements settlements;
     private final SessionTransactions transactions;
     private final Branches branches;
@@ -79,6 +82,7 @@ public final class OpenSession implements BrokerSession {
                 new SessionSubscriptions(rooms.subscriptions(), rooms.topology(), client, destinations.guard());
         this.sends = rooms.sends().of(client, destinations);
         this.consumers = rooms.consumers().of(client, destinations);
+        this.groups = rooms.groups().of(client, destinations.guard());
         this.settlements = new SessionSettlements(rooms.consumers(), consumers, client.output());
         this.transactions = new SessionTransactions(rooms.transactions(), client, destinations, consumers, settlements);
         this.branches = rooms.branches();
@@ -232,6 +236,13 @@ public final class OpenSession implements BrokerSession {
     public void reclaim(int requestId, int consumerId, long sequence) {
         begin();
         settlements.reclaim(requestId, consumerId, sequence);
+    }
+
+    @Override
+    public void groups(int requestId, GroupRequest request) {
+        long before = begin();
+        groups.handle(requestId, request);
+        end(before);
     }
 
     @Override
@@ -493,6 +504,7 @@ public final class OpenSession implements BrokerSession {
         client.end();
         sessions.left(this);
         sends.endUpload();
+        groups.ended();
         client.output().ended();
         consumers.ended();
         branches.ended(transactions);

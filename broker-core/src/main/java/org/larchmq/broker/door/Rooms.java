@@ -4,6 +4,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.consume.Consumers;
 import org.larchmq.broker.find.ClientFinds;
 import org.larchmq.broker.find.Finder;
+import org.larchmq.broker.group.GroupRegistry;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.SettingChanges;
@@ -25,6 +26,7 @@ public record Rooms(
         SubscriptionCoordinator subscriptions,
         Sends sends,
         Consumers consumers,
+        GroupRegistry groups,
         Transactions transactions,
         Branches branches,
         CrossShardTransactions crossShard,

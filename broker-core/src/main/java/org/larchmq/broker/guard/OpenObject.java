@@ -8,6 +8,8 @@ public enum OpenObject {
     CONSUMER("consumers and browsers", 3072),
     POSITION_REQUEST("pending pulls and commits", 1024),
     HALF_GROUP("groups of half messages", 384),
+    /** Members differ widely in size, so they are counted in KiB. */
+    GROUP_MEMBER_KIB("members of consumer groups", 1024),
     /** Work for a branch of a distributed transaction, which may outlive the branch. */
     BRANCH_WORK("open transactions", 512);
 

@@ -86,7 +86,7 @@ public final class SessionGuard {
                 : allows(permission, destination.kind(), destination.name());
     }
 
-    private boolean covers(Permission permission, String pattern) {
+    public boolean covers(Permission permission, String pattern) {
         return access.rules().allows(client.caller(), permission, DestinationKind.TOPIC, pattern);
     }
 

@@ -21,6 +21,7 @@ public sealed interface Answer
                 Answer.BranchRolledBack,
                 Answer.BranchDecided,
                 Answer.PreparedBranches,
+                GroupAnswer,
                 PositionAnswer {
     /** The request is done, and there is nothing more to say. */
     Answer DONE = Fact.DONE;

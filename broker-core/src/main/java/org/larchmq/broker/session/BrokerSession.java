@@ -151,6 +151,9 @@ public interface BrokerSession {
      */
     void reclaim(int requestId, int consumerId, long sequence);
 
+    /** Asks the registry of consumer groups. */
+    void groups(int requestId, GroupRequest request);
+
     /** Opens a browser, which looks at a queue and takes nothing. */
     void openBrowser(int requestId, int browserId, ConsumerRequest.Source source);
 

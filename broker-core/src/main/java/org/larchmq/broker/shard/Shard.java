@@ -28,6 +28,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.find.ClientFinds;
 import org.larchmq.broker.find.Finder;
+import org.larchmq.broker.group.GroupRegistry;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.guard.RuleRecords;
 import org.larchmq.broker.half.Halves;
@@ -117,6 +118,7 @@ public final class Shard {
     private final ExpirySweep expiry;
     private final ForwardedExpiry forwardedExpiry;
     private final Halves halves;
+    private final GroupRegistry groups;
     private final CrossShardTransactions crossShard;
     private final Timings timings;
     private final Supplier<Administrator> administration;
@@ -241,6 +243,8 @@ public final class Shard {
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
         this.placement = new Placement(rooms, sharding, queries, sessions, dispatcher);
         this.halves = rooms.halves();
+        this.groups = rooms.groups();
+        dispatcher.countReadersWith(groups::readers);
         this.crossShard = rooms.crossShard();
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
         rooms.sends().onKeepingLog(idle::watch);
@@ -299,6 +303,7 @@ public final class Shard {
                 new SubscriptionCoordinator(core, topology, queries),
                 new Sends(core, admission, writer, timings),
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
+                new GroupRegistry(core),
                 transactions,
                 branches,
                 new CrossShardTransactions(transactions, branches, sharding.directory(), sharding.calls()),
@@ -332,6 +337,7 @@ public final class Shard {
         List.copyOf(state.destinations()).forEach(this::watchFailures);
         delayed.start();
         halves.begin();
+        groups.begin();
         crossShard.resume();
         expiry.begin();
         forwardedExpiry.schedule();

@@ -11,8 +11,8 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.store.catalog.CatalogKey;
 
 /**
- * Text records by key: users, roles, who has created what, and the last configuration. The guard and policy packages
- * interpret them. Shard thread only.
+ * Text records by key: users, roles, who has created what, queue locks, and the last configuration. The guard, group and policy
+ * packages interpret them. Shard thread only.
  *
  * <pre>
  * access: records 4, per record: key name, value string

@@ -100,7 +100,7 @@ public final class TopicSubscriptions {
             if (terms.durable()) checkCount(state.durableSubscriptions());
             return create(topic, terms, token);
         }
-        boolean active = dispatcher.feed(existing).hasConsumers();
+        boolean active = dispatcher.consumers(existing) > 0;
         if (existing.terms().shared() != shared) throw conflict(existing);
         boolean same = existing.destination() == topic && existing.terms().equals(terms);
         if (same && (shared || !active)) {
@@ -274,7 +274,7 @@ public final class TopicSubscriptions {
                     ErrorCode.SUBSCRIPTION_UNKNOWN, "there is no durable subscription " + text(clientId, name));
         }
         Feed feed = dispatcher.feed(subscription);
-        if (feed.hasConsumers()) throw inUse(subscription, "close its consumers first");
+        if (dispatcher.consumers(subscription) > 0) throw inUse(subscription, "close its consumers first");
         if (feed.isInUse()) throw inUse(subscription, "messages received from it are not acknowledged or committed");
         checkNotHeldByBranch(subscription);
         return subscription;

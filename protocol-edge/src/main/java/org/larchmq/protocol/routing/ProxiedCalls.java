@@ -56,6 +56,7 @@ public final class ProxiedCalls {
             case APPLICATION_WAITS -> session.applicationWaits(in.getInt());
             case CONTINUE_GROUP -> session.continueGroup(in.getInt(), in.getInt(), in.getLong(), in.getInt());
             case DRAIN -> session.drain(in.getInt(), in.getInt(), flag(in));
+            case GROUPS -> session.groups(in.getInt(), GroupCodec.request(in));
             case OPEN_BROWSER -> session.openBrowser(in.getInt(), in.getInt(), source(in));
             case BROWSE -> session.browse(in.getInt(), in.getInt(), in.getInt(), in.getInt());
             case DEFINE_SUBSCRIPTION -> session.defineSubscription(in.getInt(), source(in), terms(in));

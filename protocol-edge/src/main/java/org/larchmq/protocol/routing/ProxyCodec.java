@@ -14,6 +14,7 @@ import org.larchmq.broker.session.ConsumerRequest.Terms;
 import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.CrossShardRequest.LocalWork;
 import org.larchmq.broker.session.Deliveries;
+import org.larchmq.broker.session.GroupAnswer;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
@@ -65,13 +66,13 @@ public final class ProxyCodec {
         return types[ordinal];
     }
 
-    private static <T> List<T> list(ByteReader in, Function<ByteReader, T> item) {
+    static <T> List<T> list(ByteReader in, Function<ByteReader, T> item) {
         List<T> items = new ArrayList<>();
         for (int left = in.getCount(1); left > 0; left--) items.add(item.apply(in));
         return items;
     }
 
-    private static ProtocolException unknown(String what) {
+    static ProtocolException unknown(String what) {
         return ProtocolException.malformed("a proxied session has an unknown " + what);
     }
 
@@ -291,6 +292,8 @@ public final class ProxyCodec {
         } else if (answer instanceof Answer.PreparedParts prepared) {
             out.putByte(5).putInt(prepared.parts().size());
             prepared.parts().forEach(part -> out.putByte(part.code()));
+        } else if (answer instanceof GroupAnswer group) {
+            GroupCodec.put(out.putByte(8), group);
         } else if (answer instanceof Answer.Granted granted) {
             out.putByte(6).putInt(granted.messages());
         } else {
@@ -307,6 +310,7 @@ public final class ProxyCodec {
             case 4 -> new Answer.SubscriptionFound(source(in), terms(in));
             case 5 -> new Answer.PreparedParts(Set.copyOf(list(in, Part::decode)));
             case 6 -> new Answer.Granted(in.getInt());
+            case 8 -> GroupCodec.answer(in);
             default -> throw unknown("answer");
         };
     }

@@ -71,7 +71,8 @@ public final class ProxyFrames {
         LEAVE,
         REQUEST_CREDIT,
         CONTINUE_GROUP,
-        SETTLE_RECEIPT
+        SETTLE_RECEIPT,
+        GROUPS
     }
 
     /** From the shard. The ordinals are the frame types: add at the end. */

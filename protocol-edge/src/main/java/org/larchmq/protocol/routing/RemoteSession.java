@@ -11,6 +11,7 @@ import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
+import org.larchmq.broker.session.GroupRequest;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
@@ -172,6 +173,11 @@ final class RemoteSession extends PartialSession {
     @Override
     public void drain(int requestId, int consumerId, boolean takesCreditBack) {
         put(connection.begin(Call.DRAIN).putInt(requestId).putInt(consumerId), takesCreditBack);
+    }
+
+    @Override
+    public void groups(int requestId, GroupRequest request) {
+        GroupCodec.put(connection.begin(Call.GROUPS).putInt(requestId), request);
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.Deliveries;
+import org.larchmq.broker.session.GroupRequest;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.Messages;
@@ -40,6 +41,7 @@ public final class RoutingSession extends PartialSession {
     private final TransactionRouter transactions;
     private final SendRouter sends;
     private final ConsumerRouter consumers;
+    private final GroupRouter groups;
     private final PendingMessageRouter pendingMessages;
     private final Map<Integer, RoutedBrowser> browsers = new HashMap<>();
 
@@ -57,6 +59,7 @@ public final class RoutingSession extends PartialSession {
         this.transactions = new TransactionRouter(links);
         this.sends = new SendRouter(links, slots, topics, transactions);
         this.consumers = new ConsumerRouter(links);
+        this.groups = new GroupRouter(links);
         this.pendingMessages = new PendingMessageRouter(links, sends);
     }
 
@@ -205,6 +208,11 @@ public final class RoutingSession extends PartialSession {
         RoutedConsumer consumer = consumers.find(consumerId);
         if (consumer == null) host.answered(requestId, Answer.DONE);
         else consumer.drain(takesCreditBack, answerTo(requestId));
+    }
+
+    @Override
+    public void groups(int requestId, GroupRequest request) {
+        groups.route(request, answerTo(requestId));
     }
 
     @Override

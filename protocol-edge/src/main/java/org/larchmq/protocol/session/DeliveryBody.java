@@ -170,7 +170,8 @@ public final class DeliveryBody implements AutoCloseable {
         return false;
     }
 
-    private static ByteBuffer decompress(Compression compression, ByteBuffer compressed) {
+    /** Expands a stored body. The caller must first bound the size in its first four bytes. */
+    public static ByteBuffer decompress(Compression compression, ByteBuffer compressed) {
         BodyCodec codec = LoadedCodec.of(compression).codec();
         if (codec == null)
             throw new ProtocolException(

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.crypto.Mac;
@@ -29,13 +30,17 @@ import org.larchmq.protocol.rocketmq.message.Json;
  * @param readsBinary whether the peer understands binary headers, which are cheaper for both sides
  */
 @NullMarked
-record Command(int code, int opaque, int flag, boolean readsBinary, Json fields, ByteBuffer body) {
+record Command(
+        int code, int opaque, int flag, String language, int version, boolean readsBinary, Json fields, ByteBuffer body) {
     static final int RESPONSE = 1, ONE_WAY = 2;
     private static final int JSON = 0, BINARY = 1;
     private static final int MAX_HEADER_BYTES = 256 << 10;
     private static final int MAX_FIELDS = 256;
     /** The ordinal of RocketMQ 4.9.0. Clients use SQL92 filters only with a recent enough broker. */
     private static final int VERSION = 393;
+    /** By their number in a binary header. */
+    private static final List<String> LANGUAGES =
+            List.of("JAVA CPP DOTNET PYTHON DELPHI ERLANG RUBY OTHER HTTP GO PHP OMS RUST NODE_JS".split(" ", -1));
 
     /** Returns the size of the frame that starts with these bytes, if it is allowed. */
     static int frameBytes(long firstEightBytes, int maxBytes) {
@@ -67,6 +72,8 @@ record Command(int code, int opaque, int flag, boolean readsBinary, Json fields,
                 (int) header.number("code", 0),
                 (int) header.number("opaque", 0),
                 (int) header.number("flag", 0),
+                LANGUAGES.contains(header.text("language")) ? header.text("language") : "OTHER",
+                (int) header.number("version", 0),
                 header.text("language").equals("JAVA") && header.fields().containsKey("serializeTypeCurrentRPC"),
                 header.object("extFields"),
                 body);
@@ -74,7 +81,9 @@ record Command(int code, int opaque, int flag, boolean readsBinary, Json fields,
 
     private static Command decodeBinary(ByteReader in, ByteBuffer body) {
         int code = in.getUnsignedShort();
-        in.skip(3);
+        int ordinal = in.getUnsignedByte();
+        String language = ordinal < LANGUAGES.size() ? LANGUAGES.get(ordinal) : "OTHER";
+        int version = in.getUnsignedShort();
         int opaque = in.getInt();
         int flag = in.getInt();
         in.skip(in.getSize());
@@ -85,7 +94,7 @@ record Command(int code, int opaque, int flag, boolean readsBinary, Json fields,
                 throw ProtocolException.malformed("a header has more than " + MAX_FIELDS + " fields");
             fields.put(in.getShortString(), in.getString());
         }
-        return new Command(code, opaque, flag, true, new Json(fields), body);
+        return new Command(code, opaque, flag, language, version, true, new Json(fields), body);
     }
 
     /** Writes a frame up to its body, which the caller appends. */

@@ -2,8 +2,10 @@ package org.larchmq.protocol.rocketmq.remoting;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
@@ -19,7 +21,10 @@ final class CommandWriter {
     /** Includes the long polls, one for each queue of each consumed topic. */
     private static final int MAX_PENDING_REQUESTS = 32_768;
 
+    private static final long CALL_TIMEOUT_MILLIS = 2_000;
+
     private final EdgeConnection connection;
+    private final Map<Integer, Consumer<@Nullable Command>> calls = new HashMap<>(0);
     private @Nullable ByteBuf buffer;
     private boolean isBinary;
     private int pendingRequests;
@@ -39,6 +44,23 @@ final class CommandWriter {
     /** Sends a one-way request to the client. */
     void request(int code, Map<String, ?> fields, List<ByteBuffer> body) {
         write(code, ++lastOpaque, Command.ONE_WAY, "", fields, body);
+    }
+
+    /** Sends a request to the client. The callback gets its response, or null after a timeout or when the connection ends. */
+    void call(int code, Map<String, ?> fields, Consumer<@Nullable Command> done) {
+        int opaque = ++lastOpaque;
+        calls.put(opaque, done);
+        write(code, opaque, 0, "", fields, List.of());
+        connection.schedule(() -> completeCall(opaque, null), CALL_TIMEOUT_MILLIS);
+    }
+
+    void completeCall(int opaque, @Nullable Command response) {
+        Consumer<@Nullable Command> done = calls.remove(opaque);
+        if (done != null) done.accept(response);
+    }
+
+    void abortCalls() {
+        for (int opaque : List.copyOf(calls.keySet())) completeCall(opaque, null);
     }
 
     /** The protocol has no error for a whole connection. Clients log a response that matches no request. */

@@ -50,7 +50,10 @@ final class RemotingHandler implements ProtocolHandler {
     @Override
     public void frame(ByteBuf frame) {
         Command request = Command.decode(ByteBuffer.wrap(ByteBufUtil.getBytes(frame)));
-        if ((request.flag() & Command.RESPONSE) != 0) return;
+        if ((request.flag() & Command.RESPONSE) != 0) {
+            out.completeCall(request.opaque(), request);
+            return;
+        }
         Response response = out.responseTo(request);
         response.attempt(() -> {
             switch (request.code()) {
@@ -134,6 +137,7 @@ final class RemotingHandler implements ProtocolHandler {
     @Override
     public void closed() {
         sessions.values().forEach(session -> session.consumers.close());
+        out.abortCalls();
         out.flush();
     }
 }

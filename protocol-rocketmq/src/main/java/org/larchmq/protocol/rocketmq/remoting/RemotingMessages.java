@@ -9,8 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.rocketmq.RocketMqSettings;
+import org.larchmq.protocol.rocketmq.message.PositionedMessages;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
 import org.larchmq.protocol.rocketmq.message.SystemProperties;
 
@@ -33,6 +36,9 @@ final class RemotingMessages {
     private static final char END_OF_NAME = 1, END_OF_VALUE = 2;
     /** Leaves room for the properties that a dead letter or a check-back gains. */
     private static final int MAX_SENT_BYTES = SystemProperties.MAX_BYTES - 2048;
+    /** A consumer publishes no trace of a message without a region. */
+    private static final Map<String, String> BROKER_PROPERTIES = Map.of(
+            "MSG_REGION", "DefaultRegion", "TRACE_ON", "true", SystemProperties.CLUSTER, RocketMqSettings.CLUSTER_NAME);
 
     private RemotingMessages() {}
 
@@ -68,7 +74,16 @@ final class RemotingMessages {
                 "the tag, keys and properties exceed " + maxBytes + " bytes; move data into the body");
     }
 
-    /** The queue offset is left at 0. */
+    /** @throws ProtocolException if the protocol cannot carry the message */
+    static ByteBuffer encode(String topic, int queueId, PositionAnswer.Message stored, InetSocketAddress storeHost) {
+        RocketMessage message = PositionedMessages.read(stored);
+        message.properties().put(SystemProperties.POSITION, SystemProperties.position(topic, queueId, stored.offset()));
+        long packed = PackedPosition.pack(topic, queueId, stored.offset());
+        return encode(topic, message, queueId, packed, stored.reconsumeTimes(), storeHost)
+                .putLong(QUEUE_OFFSET_AT, stored.offset());
+    }
+
+    /** Adds the properties that RocketMQ's broker gives every message. The queue offset is left at 0. */
     static ByteBuffer encode(
             String topic,
             RocketMessage message,
@@ -76,6 +91,7 @@ final class RemotingMessages {
             long commitLogOffset,
             int reconsumeTimes,
             InetSocketAddress storeHost) {
+        message.properties().putAll(BROKER_PROPERTIES);
         byte[] properties = formatProperties(message.properties()).getBytes(UTF_8);
         if (properties.length > SystemProperties.MAX_BYTES) throw tooLarge(SystemProperties.MAX_BYTES);
         byte[] name = topic.getBytes(UTF_8);

@@ -1,0 +1,134 @@
+package org.larchmq.broker.group;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.guard.SessionGuard;
+import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.GroupMember;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.routing.GroupTopicNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The members of consumer groups, which end with their sessions. The registry of main has all of them. That of another shard has
+ * those that read its topics, so that it can count them.
+ */
+@NullMarked
+public final class GroupRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRegistry.class);
+
+    /** It exists while it has a member or a watcher. */
+    private static final class Group {
+        final Map<SessionGroups, GroupMember> members = new LinkedHashMap<>(2);
+        final Set<SessionGroups> watchers = new LinkedHashSet<>(2);
+        long revision;
+        boolean isMismatchLogged;
+
+        Group(long revision) {
+            this.revision = revision;
+        }
+    }
+
+    private final Foundation shard;
+    private final QueueLocks locks;
+    private final Map<String, Group> groups = new TreeMap<>();
+    private long lastRevision;
+
+    public GroupRegistry(Foundation shard) {
+        this.shard = shard;
+        this.locks = new QueueLocks(shard, this::changed);
+    }
+
+    /** Starts to expire the locks that an earlier leader has granted. */
+    public void begin() {
+        locks.scheduleSweep();
+    }
+
+    public SessionGroups of(Client client, SessionGuard guard) {
+        return new SessionGroups(shard, this, locks, client, guard);
+    }
+
+    /** Counts the members that read a subscription. One that assigns its own queues may read any topic of its group. */
+    public int readers(Subscription subscription) {
+        if (groups.isEmpty() || !subscription.isGroup()) return 0;
+        String topic = subscription.destination().name();
+        return (int) members(GroupTopicNames.groupOf(subscription.terms().name(), topic)).entrySet().stream()
+                .filter(each -> each.getKey().reads(each.getValue(), topic))
+                .count();
+    }
+
+    Set<String> names() {
+        return groups.keySet();
+    }
+
+    Map<SessionGroups, GroupMember> members(String name) {
+        Group group = groups.get(name);
+        return group == null ? Map.of() : group.members;
+    }
+
+    long revision(String name) {
+        Group group = groups.get(name);
+        return group == null ? 0 : group.revision;
+    }
+
+    private Group open(String name) {
+        return groups.computeIfAbsent(name, absent -> new Group(++lastRevision));
+    }
+
+    void join(String name, SessionGroups session, GroupMember member) {
+        Group group = open(name);
+        GroupMember before = group.members.put(session, member);
+        if (before != null && before.clientId().equals(member.clientId()) && haveSameFilters(before, member)) return;
+        logMismatch(name, group, member);
+        changed(name);
+    }
+
+    /** Ignores the versions, which clients raise at every rebalance. */
+    private static boolean haveSameFilters(GroupMember one, GroupMember other) {
+        return one.isBroadcasting() == other.isBroadcasting() && filters(one).equals(filters(other));
+    }
+
+    private static Set<List<String>> filters(GroupMember member) {
+        return member.subscriptions().stream()
+                .map(each -> List.of(each.name(), each.filterType(), each.filter()))
+                .collect(Collectors.toSet());
+    }
+
+    private static void logMismatch(String name, Group group, GroupMember member) {
+        if (group.isMismatchLogged || !member.dividesQueues()) return;
+        group.isMismatchLogged = group.members.values().stream()
+                .anyMatch(other -> other.dividesQueues() && !haveSameFilters(member, other));
+        if (group.isMismatchLogged)
+            LOG.warn(
+                    "LMQ245 The members of the consumer group '{}' subscribe to different topics or filters. Each reads only"
+                            + " its share of the queues, so messages may wait or be skipped",
+                    name);
+    }
+
+    void watch(String name, SessionGroups session) {
+        open(name).watchers.add(session);
+    }
+
+    void leave(String name, SessionGroups session) {
+        Group group = groups.get(name);
+        if (group == null) return;
+        group.watchers.remove(session);
+        if (group.members.remove(session) != null) changed(name);
+        if (group.members.isEmpty() && group.watchers.isEmpty()) groups.remove(name);
+    }
+
+    private void changed(String name) {
+        Group group = groups.get(name);
+        if (group == null) return;
+        group.revision = ++lastRevision;
+        for (SessionGroups watcher : List.copyOf(group.watchers)) watcher.answerWatch(name);
+    }
+}
