@@ -114,9 +114,9 @@ public final class SessionGroups {
         return rest.applicationSubscriptions().isEmpty() ? null : rest;
     }
 
-    /** The permissions of retry and dead-letter topics are checked for each message. */
+    /** The permissions of a retry topic are checked for each message. */
     private boolean mayConsume(GroupMember.Subscription subscription) {
-        return subscription.kind().isTopic() && GroupTopicNames.isGroupTopic(subscription.name())
+        return subscription.kind().isTopic() && GroupTopicNames.isRetry(subscription.name())
                 ? guard.allowsAnything()
                 : guard.allows(Permission.CONSUME, subscription.kind(), subscription.name());
     }
@@ -197,7 +197,6 @@ public final class SessionGroups {
 
     private boolean mayLock(String group, String topic) {
         if (guard.allows(Permission.CONSUME, DestinationKind.TOPIC, topic)) return true;
-        if (GroupTopicNames.isDeadLetters(topic)) return guard.allowsAnything();
         return GroupTopicNames.isRetry(topic)
                 && shard.state().destinations().stream().anyMatch(each -> mayConsumeAs(group, each));
     }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -166,6 +167,15 @@ public final class EdgeConnection implements ClientConnection, SessionHost {
 
     public Endpoint endpoint() {
         return endpoint;
+    }
+
+    /** See {@link BrokerDoor#queueLayout}. The callback may run within this call, but never inside the core. */
+    public void queueLayout(String topic, Consumer<Answer> done) {
+        checkConnectionLimit();
+        CompletableFuture<Answer> layout = new CompletableFuture<>();
+        requireNonNull(door).queueLayout(topic, layout::complete);
+        if (layout.isDone()) done.accept(layout.join());
+        else layout.thenAccept(answer -> execute(() -> run(() -> done.accept(answer))));
     }
 
     /** Prepares a login. A refusal is thrown, or ends the connection if it is decided later. */

@@ -268,6 +268,11 @@ public final class EdgeSession {
         channel.request(request, done);
     }
 
+    /** Like {@link #request}, for a call that is not answered. */
+    public void call(Consumer<BrokerSession> call) {
+        channel.call(call);
+    }
+
     /** Receives check-backs; their messages are copies. */
     public void onHalfCheck(Consumer<HalfCheck> listener) {
         channel.onHalfCheck(listener);

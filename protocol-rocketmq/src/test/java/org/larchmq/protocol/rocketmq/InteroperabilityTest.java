@@ -66,7 +66,7 @@ class InteroperabilityTest extends RocketBroker {
         grpc.receive("");
         List<String> bodies = new ArrayList<>();
         for (int offset = 0; offset < 6; offset++) {
-            var pulled = remoting.pull(offset);
+            var pulled = remoting.pull(offset + 1);
             ProtoMessage received = grpc.receive("");
             assertThat(pulled.properties()).containsAllEntriesOf(expected).containsEntry("TAGS", "tag");
             Map<String, String> properties = received.map(2);

@@ -2,6 +2,7 @@ package org.larchmq.protocol.rocketmq.client;
 
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
 /** Converts between the two forms of a refusal, and formats it for clients. */
@@ -11,6 +12,12 @@ public final class Failures {
 
     public static Answer.Refused refusal(ProtocolException cause) {
         return new Answer.Refused(cause.code(), String.valueOf(cause.getMessage()));
+    }
+
+    public static ProtocolException notRegistered() {
+        return new ProtocolException(
+                ErrorCode.CONSUMER_UNKNOWN,
+                "the consumer is not registered on this connection until its next heartbeat");
     }
 
     public static String text(Answer.Refused refusal) {

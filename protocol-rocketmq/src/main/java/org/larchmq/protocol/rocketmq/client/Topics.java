@@ -29,6 +29,10 @@ public final class Topics {
                 "a topic or group name must have 1 to 512 letters, digits or characters of '%|_.-'");
     }
 
+    public static boolean isQueue(String topic) {
+        return topic.startsWith(QUEUE);
+    }
+
     /** Whether the name is that of an ordinary topic. */
     public static boolean isPlain(String topic) {
         return !topic.startsWith(QUEUE) && !topic.startsWith(RETRY) && !topic.startsWith(DEAD_LETTERS);

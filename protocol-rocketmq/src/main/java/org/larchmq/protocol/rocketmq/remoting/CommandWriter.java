@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.rocketmq.client.Failures;
-import org.larchmq.protocol.rocketmq.client.Reply;
+import org.larchmq.protocol.rocketmq.client.PullReply;
 import org.larchmq.protocol.rocketmq.message.Json;
 
 /** Collects a connection's frames into few writes, and bounds its unanswered requests. */
@@ -86,7 +86,7 @@ final class CommandWriter {
     }
 
     /** Only the first outcome counts. */
-    final class Response implements Reply {
+    final class Response implements PullReply {
         private final int opaque;
         private final boolean isOneWay;
         private boolean isSent;
@@ -94,6 +94,10 @@ final class CommandWriter {
         private Response(int opaque, boolean isOneWay) {
             this.opaque = opaque;
             this.isOneWay = isOneWay;
+        }
+
+        boolean isOneWay() {
+            return isOneWay;
         }
 
         void succeed() {
@@ -104,28 +108,46 @@ final class CommandWriter {
             send(ResponseCode.SUCCESS, "", fields, List.of());
         }
 
+        void succeedWithOffset(long offset) {
+            succeed(Map.of("offset", offset));
+        }
+
+        @Override
+        public void pulled(Status status, long next, long min, long max, List<ByteBuffer> messages) {
+            Map<String, ?> fields =
+                    Map.of("nextBeginOffset", next, "minOffset", min, "maxOffset", max, "suggestWhichBrokerId", 0);
+            send(ResponseCode.of(status), "", fields, messages);
+        }
+
         void succeedWithJson(Object body) {
             send(ResponseCode.SUCCESS, "", Map.of(), List.of(ByteBuffer.wrap(Json.encode(body))));
         }
 
         @Override
         public void refuse(Answer.Refused why) {
-            if (isOneWay)
-                connection
-                        .endpoint()
-                        .refusals()
-                        .report(
-                                connection.route().client(),
-                                why.code(),
-                                "a one-way request failed: " + why.why().replaceAll("\\p{Cntrl}", " "));
+            if (isOneWay) log("a one-way request failed: ", why);
             send(ResponseCode.of(why.code()), Failures.text(why), Map.of(), List.of());
         }
 
+        /** Logs a refusal that the client would misread, and lets the client time out instead. */
+        void abandon(Answer.Refused why) {
+            if (finish()) log("a request gets no response: ", why);
+        }
+
+        private void log(String what, Answer.Refused why) {
+            String text = what + why.why().replaceAll("\\p{Cntrl}", " ");
+            connection.endpoint().refusals().report(connection.route().client(), why.code(), text);
+        }
+
         void send(int code, String remark, Map<String, ?> fields, List<ByteBuffer> body) {
-            if (isSent) return;
+            if (finish() && !isOneWay) write(code, opaque, Command.RESPONSE, remark, fields, body);
+        }
+
+        private boolean finish() {
+            if (isSent) return false;
             isSent = true;
             if (pendingRequests-- == MAX_PENDING_REQUESTS) connection.resumeReads();
-            if (!isOneWay) write(code, opaque, Command.RESPONSE, remark, fields, body);
+            return true;
         }
     }
 }

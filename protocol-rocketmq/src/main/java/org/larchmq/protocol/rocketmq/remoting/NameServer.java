@@ -4,15 +4,23 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.client.Topics;
+import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 
 /** Describes a cluster of one broker, which has every topic, at the address that the client can reach. */
 @NullMarked
 record NameServer(String address, int queues) {
     private static final int READ_WRITE = 6;
     private static final String MASTER_ID = "0";
+    /** Producers ask for the first in place of a missing topic. Tools and responders find the broker with the others. */
+    private static final Set<String> ALWAYS_ROUTED =
+            Set.of("TBW102", RocketMqSettings.CLUSTER_NAME, RocketMqSettings.CLUSTER_NAME + "_REPLY_TOPIC");
 
     static NameServer of(RocketMqSettings settings, InetSocketAddress dialled) {
         String address = settings.advertise();
@@ -22,8 +30,20 @@ record NameServer(String address, int queues) {
         return new NameServer(address, settings.queues());
     }
 
-    Map<String, ?> route(String topic) {
-        int count = topic.startsWith(Topics.RETRY) ? 1 : queues;
+    void route(String topic, EdgeConnection connection, Response response) {
+        int emulated = topic.startsWith(Topics.RETRY) ? 1 : queues;
+        if (Topics.isQueue(topic) || ALWAYS_ROUTED.contains(topic)) {
+            response.succeedWithJson(route(emulated, emulated));
+            return;
+        }
+        connection.queueLayout(Topics.checkName(topic), answer -> {
+            if (!(answer instanceof PositionAnswer.Layout layout)) response.refuse((Answer.Refused) answer);
+            else if (!layout.supportsPositions()) response.succeedWithJson(route(emulated, emulated));
+            else response.succeedWithJson(route(layout.readQueues(), layout.writeQueues()));
+        });
+    }
+
+    private Map<String, ?> route(int readQueues, int writeQueues) {
         return Map.of(
                 "brokerDatas",
                 List.of(broker()),
@@ -36,9 +56,9 @@ record NameServer(String address, int queues) {
                         "perm",
                         READ_WRITE,
                         "readQueueNums",
-                        count,
+                        readQueues,
                         "writeQueueNums",
-                        count,
+                        writeQueues,
                         "topicSysFlag",
                         0)));
     }

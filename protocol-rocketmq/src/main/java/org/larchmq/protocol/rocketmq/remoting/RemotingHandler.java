@@ -14,7 +14,9 @@ import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.connection.ProtocolHandler;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
+import org.larchmq.protocol.rocketmq.client.Heartbeat;
 import org.larchmq.protocol.rocketmq.client.RequestAuthenticator;
+import org.larchmq.protocol.rocketmq.emulation.OrderlyClients;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 import org.larchmq.protocol.session.EdgeSession;
@@ -58,8 +60,7 @@ final class RemotingHandler implements ProtocolHandler {
         response.attempt(() -> {
             switch (request.code()) {
                 case RequestCode.GET_ROUTE ->
-                    response.succeedWithJson(
-                            nameServer(request).route(request.fields().text("topic")));
+                    nameServer(request).route(request.fields().text("topic"), connection, response);
                 case RequestCode.GET_CLUSTER_INFO ->
                     response.succeedWithJson(nameServer(request).cluster());
                 default -> dispatch(session(authenticate(request)), request, response);
@@ -100,8 +101,7 @@ final class RemotingHandler implements ProtocolHandler {
                     RequestCode.SEND_REPLY_MESSAGE_V2 -> {
                 SendRequest send = new SendRequest(request);
                 if (!send.isCopyOfFailure()) session.producers.send(send, response);
-                else if (!session.retries.sendCopy(send, response))
-                    session.consumers.retries().sentCopy(send, response);
+                else if (!session.retries.sendCopy(send, response)) session.consumers.sentCopy(send, response);
             }
             case RequestCode.CONSUMER_SEND_MESSAGE_BACK -> {
                 if (!session.retries.sendBack(request.fields(), response)) session.consumers.dispatch(request, response);
@@ -109,17 +109,25 @@ final class RemotingHandler implements ProtocolHandler {
             case RequestCode.END_TRANSACTION -> session.producers.endTransaction(request.fields(), response);
             case RequestCode.RECALL_MESSAGE -> session.producers.recall(request.fields(), response);
             case RequestCode.CREATE_TOPIC -> session.producers.createTopic(request.fields(), response);
-            case RequestCode.HEARTBEAT -> {
-                Heartbeat heartbeat = Heartbeat.decode(Json.parse(request.body()));
-                heartbeat.producerGroups().forEach(group -> session.producers.register(group, true));
-                session.consumers.heartbeat(heartbeat, response);
-            }
+            case RequestCode.HEARTBEAT -> heartbeat(session, request, response);
             case RequestCode.UNREGISTER_CLIENT -> {
                 session.producers.register(request.fields().text("producerGroup"), false);
                 session.consumers.unregister(request.fields().text("consumerGroup"), response);
             }
             default -> session.consumers.dispatch(request, response);
         }
+    }
+
+    /**
+     * The broker does not offer to keep subscriptions between heartbeats of version 2, because a new connection needs them. A client
+     * that still omits them, after meeting RocketMQ at this address, is asked for them.
+     */
+    private static void heartbeat(UserSession session, Command request, Response response) {
+        Json body = Json.parse(request.body());
+        Heartbeat heartbeat = Heartbeat.decode(body);
+        heartbeat.producerGroups().forEach(group -> session.producers.register(group, true));
+        if (Boolean.parseBoolean(body.text("withoutSub"))) response.succeed(Map.of("IS_SUB_CHANGE", true));
+        else session.consumers.heartbeat(heartbeat, request, response);
     }
 
     @Override

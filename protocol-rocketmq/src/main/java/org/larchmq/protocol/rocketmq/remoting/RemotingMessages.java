@@ -13,6 +13,7 @@ import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
+import org.larchmq.protocol.rocketmq.emulation.DeliveryEncoder;
 import org.larchmq.protocol.rocketmq.message.PositionedMessages;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
 import org.larchmq.protocol.rocketmq.message.SystemProperties;
@@ -28,7 +29,6 @@ import org.larchmq.protocol.rocketmq.message.SystemProperties;
  */
 @NullMarked
 final class RemotingMessages {
-    static final int QUEUE_OFFSET_AT = 20;
     private static final int MAGIC = 0xDAA320A7, MAGIC_LONG_TOPIC = 0xDAA320AB;
     private static final int BORN_HOST_V6 = 0x10, STORE_HOST_V6 = 0x20;
     private static final int IPV4_BYTES = 4, IPV6_BYTES = 16;
@@ -80,7 +80,7 @@ final class RemotingMessages {
         message.properties().put(SystemProperties.POSITION, SystemProperties.position(topic, queueId, stored.offset()));
         long packed = PackedPosition.pack(topic, queueId, stored.offset());
         return encode(topic, message, queueId, packed, stored.reconsumeTimes(), storeHost)
-                .putLong(QUEUE_OFFSET_AT, stored.offset());
+                .putLong(DeliveryEncoder.QUEUE_OFFSET_AT, stored.offset());
     }
 
     /** Adds the properties that RocketMQ's broker gives every message. The queue offset is left at 0. */

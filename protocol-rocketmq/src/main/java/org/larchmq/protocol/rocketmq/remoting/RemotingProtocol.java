@@ -6,6 +6,7 @@ import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.connection.ProtocolHandler;
 import org.larchmq.protocol.edge.ProtocolDetector;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
+import org.larchmq.protocol.rocketmq.emulation.OrderlyClients;
 
 /** Registers RocketMQ's remoting protocol with a broker. */
 @NullMarked

@@ -13,6 +13,7 @@ final class RequestCode {
     static final int SEARCH_OFFSET_BY_TIMESTAMP = 29;
     static final int GET_MAX_OFFSET = 30;
     static final int GET_MIN_OFFSET = 31;
+    static final int GET_EARLIEST_STORE_TIME = 32;
     static final int HEARTBEAT = 34;
     static final int UNREGISTER_CLIENT = 35;
     static final int CONSUMER_SEND_MESSAGE_BACK = 36;
@@ -26,6 +27,7 @@ final class RequestCode {
     static final int GET_ROUTE = 105;
     static final int GET_CLUSTER_INFO = 106;
     static final int CREATE_SUBSCRIPTION_GROUP = 200;
+    static final int GET_CONSUMER_RUNNING_INFO = 307;
     static final int SEND_MESSAGE_V2 = 310;
     static final int SEND_BATCH_MESSAGE = 320;
     static final int SEND_REPLY_MESSAGE = 324;

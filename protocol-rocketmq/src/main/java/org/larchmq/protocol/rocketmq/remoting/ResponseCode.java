@@ -2,6 +2,7 @@ package org.larchmq.protocol.rocketmq.remoting;
 
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.protocol.rocketmq.client.PullReply;
 
 /** The response codes that the broker uses. */
 @NullMarked
@@ -15,9 +16,12 @@ final class ResponseCode {
     static final int NO_PERMISSION = 16;
     static final int TOPIC_NOT_EXIST = 17;
     static final int PULL_NOT_FOUND = 19;
+    static final int PULL_RETRY_IMMEDIATELY = 20;
     static final int PULL_OFFSET_MOVED = 21;
+    static final int QUERY_NOT_FOUND = 22;
     static final int SUBSCRIPTION_PARSE_FAILED = 23;
     static final int SUBSCRIPTION_NOT_EXIST = 24;
+    static final int SUBSCRIPTION_NOT_LATEST = 25;
 
     private ResponseCode() {}
 
@@ -32,6 +36,16 @@ final class ResponseCode {
             case DISK_FULL, STOPPING, NOT_LEADER, SHARD_UNAVAILABLE -> SERVICE_NOT_AVAILABLE;
             case UNSUPPORTED -> NOT_SUPPORTED;
             default -> SYSTEM_ERROR;
+        };
+    }
+
+    static int of(PullReply.Status status) {
+        return switch (status) {
+            case FOUND -> SUCCESS;
+            case NO_NEW_MESSAGE -> PULL_NOT_FOUND;
+            case SKIPPED -> PULL_RETRY_IMMEDIATELY;
+            case OFFSET_MOVED -> PULL_OFFSET_MOVED;
+            case UNAVAILABLE -> SERVICE_NOT_AVAILABLE;
         };
     }
 }

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.larchmq.message.ByteReader;
 import org.larchmq.protocol.rocketmq.message.Json;
 
@@ -22,8 +23,13 @@ public final class RawRemotingClient {
     public record Received(String body, Map<String, String> properties, long offset, long token, int reconsumeTimes) {}
 
     final Socket socket;
+    /** The answer when the broker asks the consumer to describe itself. */
+    String runningInfo = "";
+
     private final String topic;
     private byte[] lastResponse = {};
+    private String clientId = "raw";
+    private boolean isNotified;
 
     public RawRemotingClient(Socket socket, String topic) {
         this.socket = socket;
@@ -37,29 +43,56 @@ public final class RawRemotingClient {
     }
 
     Command call(int code, Map<String, ?> fields, byte[] body) {
-        Map<String, Object> all = new HashMap<>(Map.of("topic", topic, "consumerGroup", "group"));
-        all.putAll(fields);
-        return exchange(frame(false, code, all, body));
+        return exchange(request(code, fields, body));
+    }
+
+    private byte[] request(int code, Map<String, ?> fields, byte[] body) {
+        return frame(false, code, merge(Map.of("topic", topic, "consumerGroup", "group"), fields), body);
     }
 
     Command call(int code, Map<String, ?> fields) {
         return call(code, fields, new byte[0]);
     }
 
-    Command exchange(byte[] request) {
+    /** Leaves the response to the next call. */
+    void write(int code, Map<String, ?> fields) {
+        write(request(code, fields, new byte[0]));
+    }
+
+    private void write(byte[] frame) {
         try {
-            socket.getOutputStream().write(request);
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            while (true) {
-                byte[] frame = new byte[4 + in.readInt()];
-                in.readFully(frame, 4, frame.length - 4);
-                Command response = Command.decode(ByteBuffer.wrap(frame));
-                lastResponse = frame;
-                if ((response.flag() & Command.RESPONSE) != 0) return response;
-            }
+            socket.getOutputStream().write(frame);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    Command exchange(byte[] request) {
+        write(request);
+        while (true) {
+            Command response = read();
+            if ((response.flag() & Command.RESPONSE) != 0) return response;
+        }
+    }
+
+    /** Reads a frame, and serves it if it is a request of the broker. */
+    private Command read() {
+        try {
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            lastResponse = new byte[4 + in.readInt()];
+            in.readFully(lastResponse, 4, lastResponse.length - 4);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Command command = Command.decode(ByteBuffer.wrap(lastResponse));
+        isNotified |= command.code() == RequestCode.NOTIFY_CONSUMER_IDS_CHANGED;
+        if (command.code() == RequestCode.GET_CONSUMER_RUNNING_INFO) {
+            ByteBuf out = Unpooled.buffer();
+            byte[] body = runningInfo.getBytes(UTF_8);
+            Command.encode(out, false, 0, command.opaque(), Command.RESPONSE, "", Map.of(), body.length);
+            write(ByteBufUtil.getBytes(out.writeBytes(body)));
+        }
+        return command;
     }
 
     public void send(String body, Map<String, String> properties) {
@@ -72,38 +105,98 @@ public final class RawRemotingClient {
                 .isZero();
     }
 
+    RawRemotingClient named(String id) {
+        clientId = id;
+        return this;
+    }
+
     byte[] heartbeat(String tags) {
-        return Json.encode(Map.of(
-                "clientID",
-                "raw",
-                "consumerDataSet",
-                List.of(Map.of(
-                        "groupName",
-                        "group",
-                        "subscriptionDataSet",
-                        List.of(Map.of("topic", topic, "subString", tags))))));
+        return heartbeat(Map.of(), Map.of("subString", tags));
+    }
+
+    private byte[] heartbeat(Map<String, ?> consumer, Map<String, ?> subscription) {
+        var subscriptions = List.of(merge(Map.of("topic", topic), subscription));
+        var consumers = List.of(merge(Map.of("groupName", "group", "subscriptionDataSet", subscriptions), consumer));
+        return Json.encode(Map.of("clientID", clientId, "consumerDataSet", consumers));
+    }
+
+    private static Map<String, ?> merge(Map<String, ?> defaults, Map<String, ?> fields) {
+        Map<String, Object> all = new HashMap<>(defaults);
+        all.putAll(fields);
+        return all;
     }
 
     public RawRemotingClient subscribe(String tags) {
-        assertThat(call(RequestCode.HEARTBEAT, Map.of(), heartbeat(tags)).code())
+        return subscribe(Map.of(), Map.of("subString", tags));
+    }
+
+    RawRemotingClient subscribe(Map<String, ?> consumer, Map<String, ?> subscription) {
+        assertThat(call(RequestCode.HEARTBEAT, Map.of(), heartbeat(consumer, subscription))
+                        .code())
                 .isZero();
         return this;
     }
 
+    /** Lists the group after each notification, until it has these members. */
+    void awaitMembers(String... clientIds) {
+        while (true) {
+            while (!isNotified) read();
+            isNotified = false;
+            Command response = call(RequestCode.GET_CONSUMER_LIST, Map.of());
+            if (response.code() == ResponseCode.SUCCESS
+                    && Json.parse(response.body()).fields().get("consumerIdList") instanceof List<?> listed
+                    && Set.copyOf(listed).equals(Set.of(clientIds))) return;
+        }
+    }
+
+    /** Locks queue 0. */
+    boolean lock() {
+        return !Json.parse(changeLock(RequestCode.LOCK_QUEUES).body())
+                .objects("lockOKMQSet")
+                .isEmpty();
+    }
+
+    void unlock() {
+        assertThat(changeLock(RequestCode.UNLOCK_QUEUES).code()).isZero();
+    }
+
+    private Command changeLock(int code) {
+        var queues = List.of(Map.of("topic", topic));
+        return call(code, Map.of(), Json.encode(Map.of("clientId", clientId, "consumerGroup", "group", "mqSet", queues)));
+    }
+
+    long offset(int code, Map<String, ?> fields) {
+        return call(code, fields).fields().number("offset", -1);
+    }
+
+    long committed() {
+        return offset(RequestCode.QUERY_CONSUMER_OFFSET, Map.of());
+    }
+
     /** Pulls one message without blocking. */
     Command tryPull(long offset) {
-        return call(RequestCode.PULL_MESSAGE, Map.of("queueOffset", offset, "maxMsgNums", 1));
+        return tryPull(offset, Map.of());
+    }
+
+    Command tryPull(long offset, Map<String, ?> fields) {
+        return call(RequestCode.PULL_MESSAGE, merge(Map.of("queueOffset", offset, "maxMsgNums", 1), fields));
     }
 
     public Received pull(long offset) {
+        return pull(0, offset);
+    }
+
+    /** Waits for a queue's first message from an offset on. */
+    public Received pull(int queueId, long offset) {
         Command response;
+        long next = offset;
         do {
-            response = call(
-                    RequestCode.PULL_MESSAGE,
-                    Map.of("queueOffset", offset, "maxMsgNums", 1, "sysFlag", 2, "suspendTimeoutMillis", 1000));
-        } while (response.code() == ResponseCode.PULL_NOT_FOUND
+            response = tryPull(next, Map.of("queueId", queueId, "sysFlag", 2, "suspendTimeoutMillis", 1000));
+            next = response.fields().number("nextBeginOffset", next);
+        } while ((response.code() == ResponseCode.PULL_NOT_FOUND
+                        || response.code() == ResponseCode.PULL_RETRY_IMMEDIATELY)
                 && !Thread.currentThread().isInterrupted());
-        assertThat(response.code()).isZero();
+        assertThat(response.code()).as(() -> new String(lastResponse, UTF_8)).isZero();
         ByteBuffer message = response.body();
         ByteReader in = new ByteReader(message);
         in.skip(84);

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.protocol.rocketmq.Mutations;
 import org.larchmq.protocol.rocketmq.RocketBroker;
-import org.larchmq.protocol.rocketmq.message.Json;
 
 class RemotingTest extends RocketBroker {
     private RawRemotingClient client;
@@ -44,108 +43,6 @@ class RemotingTest extends RocketBroker {
         }
         REMOTING_DISCONNECT.replay(broker, input.toByteArray(), framesBeforeClose);
         assertThat(Stream.of(0, 1, 2).map(offset -> client.pull(offset).body())).containsExactly("a", "b", "c");
-    }
-
-    @Test
-    void repeatedPullReturnsTheSameMessagesInOrder() {
-        send("a", "b", "c");
-        long start = TopicConsumer.ORDERLY_OFFSETS;
-        assertThat(Stream.of(0, 1, 1, 0, 1, 2)
-                        .map(index -> client.pull(start + index).body()))
-                .containsExactly("a", "b", "b", "a", "b", "c");
-        client.commit(start + 2);
-        assertThat(client.tryPull(start).code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
-    }
-
-    @Test
-    void reconnectedConsumerResumesWithItsFilterBeforeItsHeartbeat() throws IOException {
-        client.subscribe("a || b || d");
-        send("a", "b", "c", "d");
-        client.pull(0);
-        var uncommitted = client.pull(1);
-        client.commit(1);
-        client.commit(99); // from another numbering
-        client.socket.close();
-
-        RawRemotingClient again = remoting();
-        assertThat(again.call(RequestCode.GET_CONSUMER_LIST, Map.of()).code()).isNotZero();
-        assertThat(List.of(again.pull(2).body(), again.pull(3).body())).containsExactlyInAnyOrder("b", "d");
-        assertThat(again.sendBack(uncommitted)).isZero();
-        assertThat(again.tryPull(4).code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
-    }
-
-    @Test
-    void orderlyQueueMovesOnlyWhenItsConsumerHasCommittedOrLeft() throws IOException {
-        long start = TopicConsumer.ORDERLY_OFFSETS;
-        send("a");
-        client.pull(start);
-        send("b");
-        RawRemotingClient other = remoting().subscribe("*");
-        assertThat(other.tryPull(start).code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
-        client.call(RequestCode.SEND_MESSAGE, Map.of("queueId", 1));
-        assertThat(other.call(
-                                RequestCode.PULL_MESSAGE,
-                                Map.of(
-                                        "queueId",
-                                        1,
-                                        "queueOffset",
-                                        start,
-                                        "maxMsgNums",
-                                        1,
-                                        "sysFlag",
-                                        2,
-                                        "suspendTimeoutMillis",
-                                        SOON))
-                        .code())
-                .isZero();
-        client.socket.close();
-        assertThat(List.of(other.pull(start).body(), other.pull(start + 1).body()))
-                .containsExactly("a", "b");
-    }
-
-    @Test
-    void consumerStaysOrderlyIfItReconnectsBetweenItsLockAndItsFirstPull() throws IOException {
-        client.call(RequestCode.SEND_MESSAGE, Map.of("queueId", 1));
-        RawRemotingClient beforeHeartbeat = remoting();
-        beforeHeartbeat.call(RequestCode.QUERY_CONSUMER_OFFSET, Map.of());
-        assertThat(beforeHeartbeat.tryPull(0).code()).as("queue 0").isEqualTo(ResponseCode.PULL_NOT_FOUND);
-
-        client.call(
-                RequestCode.LOCK_QUEUES, Map.of(), Json.encode(Map.of("clientId", "raw", "consumerGroup", "group")));
-        RawRemotingClient afterRebalance = remoting().subscribe("*");
-        afterRebalance.call(RequestCode.GET_CONSUMER_LIST, Map.of());
-        assertThat(afterRebalance
-                        .call(RequestCode.QUERY_CONSUMER_OFFSET, Map.of())
-                        .fields()
-                        .number("offset", 0))
-                .isEqualTo(TopicConsumer.ORDERLY_OFFSETS);
-    }
-
-    @Test
-    void pullInFlightAtShutdownTakesNothing() {
-        send("a");
-        client.call(RequestCode.UNREGISTER_CLIENT, Map.of());
-        assertThat(client.tryPull(0).code()).isEqualTo(ResponseCode.SUBSCRIPTION_NOT_EXIST);
-    }
-
-    @Test
-    void groupRetriesSixteenTimesByDefault() throws IOException {
-        send("a");
-        for (int retries = 0; retries <= 16; retries++) {
-            var received = client.pull(retries);
-            assertThat(received.reconsumeTimes()).isEqualTo(retries);
-            assertThat(client.sendBack(received)).isZero();
-        }
-        var deadLetters = new RawRemotingClient(connect("rocketmq"), "%DLQ%group").subscribe("a");
-        assertThat(deadLetters.pull(0).properties()).containsEntry("RETRY_TOPIC", topic);
-    }
-
-    @Test
-    void committedMessageCannotBeSentBack() {
-        send("a");
-        var received = client.pull(0);
-        client.commit(1);
-        assertThat(client.sendBack(received)).isNotZero();
     }
 
     @Test

@@ -1,30 +1,30 @@
-package org.larchmq.protocol.rocketmq.remoting;
+package org.larchmq.protocol.rocketmq.emulation;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
+import org.larchmq.protocol.rocketmq.client.Pull;
+import org.larchmq.protocol.rocketmq.client.PullReply;
 
 /** One queue of a {@link TopicConsumer}: its offsets, its uncommitted deliveries, and at most one waiting pull. */
 @NullMarked
 final class PullQueue {
     private static final int MAX_RESPONSE_BYTES = 256 << 10;
-    /** Between pulls a client commits only every 5 s. Ending a pull early gets the offset sooner, so a failover repeats less. */
-    private static final long COMMIT_POLL_MILLIS = 500;
     /** A pull that does not block normally ends much sooner, when the subscription is drained. */
     private static final long DRAIN_TIMEOUT_MILLIS = 2_000;
+    /** A client commits each of its queues every 5 s, also while it does not pull. */
+    private static final int ABANDONED_SWEEPS = 3;
 
     record Buffered(Retries.Delivered message, ByteBuffer encoded) {}
 
     private record Sent(long offset, Retries.Delivered message) {}
 
-    private record Waiting(Pull pull, Response response, Future<?> timeout) {}
+    private record Waiting(Pull pull, PullReply response, Future<?> timeout) {}
 
     private final Retries retries;
     private final Consumer<Buffered> removedFromBuffer;
@@ -33,6 +33,8 @@ final class PullQueue {
     private @Nullable Waiting waiting;
     private long committedOffset;
     private long nextOffset;
+    /** The sweeps since the client last pulled or committed. */
+    private int idleSweeps = ABANDONED_SWEEPS;
 
     PullQueue(Retries retries, Consumer<Buffered> removedFromBuffer) {
         this.retries = retries;
@@ -43,12 +45,30 @@ final class PullQueue {
         return buffer;
     }
 
+    boolean hasUncommitted() {
+        return !uncommitted.isEmpty();
+    }
+
+    boolean holdsDeliveries() {
+        return hasUncommitted() || !buffer.isEmpty();
+    }
+
+    /** Whether the client has never used the queue, or has given it to another member of its group. */
+    boolean isAbandoned() {
+        return idleSweeps >= ABANDONED_SWEEPS;
+    }
+
+    void countSweep() {
+        if (waiting == null && !isAbandoned()) idleSweeps++;
+    }
+
     long committedOffset() {
         return committedOffset;
     }
 
     /** An offset beyond the deliveries is from another numbering, and says nothing about them. */
     void commit(long offset) {
+        idleSweeps = 0;
         if (offset <= committedOffset || offset > nextOffset) return;
         committedOffset = offset;
         while (!uncommitted.isEmpty() && uncommitted.getFirst().offset < offset)
@@ -56,13 +76,9 @@ final class PullQueue {
     }
 
     /** Answers a pull for messages that are already acknowledged. */
-    boolean redirectIfCommitted(Pull pull, Response response) {
+    boolean redirectIfCommitted(Pull pull, PullReply response) {
         if (pull.offset() >= committedOffset) return false;
-        response.send(
-                ResponseCode.PULL_OFFSET_MOVED,
-                "committed messages cannot be pulled again; replay them with `larchmq seek`",
-                header(committedOffset),
-                List.of());
+        response.pulled(PullReply.Status.OFFSET_MOVED, committedOffset, 0, nextOffset + buffer.size(), List.of());
         return true;
     }
 
@@ -85,12 +101,10 @@ final class PullQueue {
 
     long waitMillis(Pull pull) {
         if (pull.suspendMillis() == 0) return DRAIN_TIMEOUT_MILLIS;
-        return uncommitted.isEmpty() || pull.filter() != null
-                ? pull.suspendMillis()
-                : Math.min(COMMIT_POLL_MILLIS, pull.suspendMillis());
+        return pull.waitMillis(hasUncommitted() && pull.filter() == null);
     }
 
-    void await(Pull pull, Response response, Future<?> timeout) {
+    void await(Pull pull, PullReply response, Future<?> timeout) {
         waiting = new Waiting(pull, response, timeout);
     }
 
@@ -111,40 +125,27 @@ final class PullQueue {
             Buffered next = source.removeFirst();
             removedFromBuffer.accept(next);
             retries.remember(next.message);
-            body.add(next.encoded.putLong(RemotingMessages.QUEUE_OFFSET_AT, nextOffset));
+            body.add(next.encoded.putLong(DeliveryEncoder.QUEUE_OFFSET_AT, nextOffset));
             uncommitted.add(new Sent(nextOffset++, next.message));
             sizeBytes += next.encoded.remaining();
         }
-        respond(ResponseCode.SUCCESS, body);
+        respond(PullReply.Status.FOUND, body);
     }
 
     void respondEmpty() {
-        respond(ResponseCode.PULL_NOT_FOUND, List.of());
+        respond(PullReply.Status.NO_NEW_MESSAGE, List.of());
     }
 
-    /** After an error the client pauses. Otherwise it would pull again on a closing connection, and wait for its timeout. */
     void respondUnavailable() {
-        respond(ResponseCode.SERVICE_NOT_AVAILABLE, List.of());
+        respond(PullReply.Status.UNAVAILABLE, List.of());
     }
 
-    private void respond(int code, List<ByteBuffer> body) {
+    private void respond(PullReply.Status status, List<ByteBuffer> body) {
         Waiting answered = waiting;
         if (answered == null) return;
         waiting = null;
         answered.timeout.cancel(false);
-        answered.response.send(code, "", header(nextOffset), body);
-    }
-
-    private Map<String, ?> header(long nextBeginOffset) {
-        return Map.of(
-                "nextBeginOffset",
-                nextBeginOffset,
-                "minOffset",
-                0,
-                "maxOffset",
-                nextOffset + buffer.size(),
-                "suggestWhichBrokerId",
-                0);
+        answered.response.pulled(status, nextOffset, 0, nextOffset + buffer.size(), body);
     }
 
     /** Drops all deliveries, after the consumer was closed. The numbering continues. */

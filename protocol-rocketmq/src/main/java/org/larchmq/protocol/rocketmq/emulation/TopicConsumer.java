@@ -1,24 +1,31 @@
-package org.larchmq.protocol.rocketmq.remoting;
+package org.larchmq.protocol.rocketmq.emulation;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.session.ConsumerRequest.Handling;
+import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.client.Filter;
+import org.larchmq.protocol.rocketmq.client.Pull;
+import org.larchmq.protocol.rocketmq.client.PullReply;
 import org.larchmq.protocol.rocketmq.client.Subscriber;
 import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
 import org.larchmq.protocol.rocketmq.message.SystemProperties;
-import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 import org.larchmq.protocol.session.EdgeDelivery;
 import org.larchmq.protocol.session.EdgeSession;
 
@@ -28,6 +35,9 @@ import org.larchmq.protocol.session.EdgeSession;
  *
  * <p>For a concurrent push consumer, any waiting pull takes the next messages. Other consumers rely on the order within a queue:
  * their messages are buffered for the queue that the producer chose, and the broker leases each queue to one consumer at a time.
+ *
+ * <p>A client whose group also reads by position knows the other members, and pulls only its share of the queues. Messages then go
+ * to the queues that it does pull, and return from those that it abandons.
  */
 @NullMarked
 final class TopicConsumer implements Subscriber.Listener {
@@ -39,15 +49,23 @@ final class TopicConsumer implements Subscriber.Listener {
     /** Charged to the connection, because a client can create queues without any permission. */
     private static final int QUEUE_BYTES = 256;
 
+    private static final long SWEEP_MILLIS = 5_000;
+
     private final EdgeConnection connection;
     private final EdgeSession session;
     private final Executor beforeFlush;
+    private final DeliveryEncoder encoder;
     private final Retries retries;
     private final String group;
     private final String topic;
     private final Subscriber subscriber;
     private final List<PullQueue> queues = new ArrayList<>();
     private final ArrayDeque<PullQueue.Buffered> forAnyQueue = new ArrayDeque<>(0);
+    /** While the client pulls only some queues: the one that serves each of the producers' queues. */
+    private final Map<Integer, Integer> substitutes = new HashMap<>(0);
+
+    private @Nullable Future<?> sweep;
+    private int queueCount;
     private int bufferedMessages;
     private long bufferedBytes;
     private boolean isOrderly;
@@ -55,25 +73,32 @@ final class TopicConsumer implements Subscriber.Listener {
     private boolean isClustering;
     private boolean isServeScheduled;
     private boolean isRewinding;
+    private boolean isStopped;
 
     TopicConsumer(
             EdgeConnection connection,
             EdgeSession session,
             RocketMqSettings settings,
             Executor beforeFlush,
+            DeliveryEncoder encoder,
             Retries retries,
             String group,
             String topic) {
         this.connection = connection;
         this.session = session;
         this.beforeFlush = beforeFlush;
+        this.encoder = encoder;
         this.retries = retries;
         this.group = group;
         this.topic = topic;
         this.subscriber = new Subscriber(session, group, topic, settings, this);
-        int count = topic.startsWith(Topics.RETRY) ? 1 : settings.queues();
-        connection.memory().reserve((long) count * QUEUE_BYTES);
-        for (int id = 0; id < count; id++) queues.add(new PullQueue(retries, this::removedFromBuffer));
+        setQueueCount(isRetryTopic() ? 1 : settings.queues());
+    }
+
+    /** Sets the number of queues that get messages. */
+    void setQueueCount(int count) {
+        queue(count - 1);
+        queueCount = count;
     }
 
     /** The broker retries within the subscription, so a retry topic needs none and stays empty. */
@@ -107,7 +132,7 @@ final class TopicConsumer implements Subscriber.Listener {
                     new Subscriber.Terms(filter, needsLeases ? Handling.ORDERED : Handling.ACKNOWLEDGED, start), done);
     }
 
-    private boolean isBroadcasting() {
+    boolean isBroadcasting() {
         Subscriber.Terms terms = subscriber.terms();
         return terms != null && terms.isBroadcasting();
     }
@@ -117,10 +142,14 @@ final class TopicConsumer implements Subscriber.Listener {
         return terms != null && (terms.isBroadcasting() || terms.handling() == Handling.ORDERED);
     }
 
+    /** A route may list more queues than get messages, as after an upgrade. They stay empty. */
     private PullQueue queue(int id) {
-        if (id < 0 || id >= queues.size())
-            throw ProtocolException.malformed(
-                    topic + " has the queues 0 to " + (queues.size() - 1) + " (rocketmq.queues), not " + id);
+        if (id < 0 || id >= PositionRequest.MAX_READ_QUEUES)
+            throw ProtocolException.malformed(topic + " has no queue " + id);
+        while (queues.size() <= id) {
+            connection.memory().reserve(QUEUE_BYTES);
+            queues.add(new PullQueue(retries, this::removedFromBuffer));
+        }
         return queues.get(id);
     }
 
@@ -133,7 +162,7 @@ final class TopicConsumer implements Subscriber.Listener {
         queue(queueId).commit(offset);
     }
 
-    void pull(Pull pull, Response response) {
+    void pull(Pull pull, PullReply response) {
         PullQueue queue = queue(pull.queueId());
         queue.respondEmpty();
         queue.commit(isBroadcasting() ? pull.offset() : pull.commitOffset());
@@ -170,16 +199,10 @@ final class TopicConsumer implements Subscriber.Listener {
     @Override
     public void deliver(EdgeDelivery delivery, RocketMessage message) {
         String messageGroup = message.properties().get(SystemProperties.GROUP);
-        int queueId = Math.floorMod(
-                messageGroup != null ? messageGroup.hashCode() : Math.max(0, message.queueId()), queues.size());
+        int queueId = servingQueue(Math.floorMod(
+                messageGroup != null ? messageGroup.hashCode() : Math.max(0, message.queueId()), queueCount));
         long token = retries.nextToken();
-        ByteBuffer encoded = RemotingMessages.encode(
-                topic,
-                message,
-                queueId,
-                token,
-                delivery.deliveryCount() - 1,
-                connection.route().dialled());
+        ByteBuffer encoded = encoder.encode(topic, message, queueId, token, delivery.deliveryCount() - 1);
         bufferOf(queues.get(queueId))
                 .add(new PullQueue.Buffered(
                         new Retries.Delivered(token, group, message.uniqueKey(), delivery), encoded));
@@ -187,6 +210,34 @@ final class TopicConsumer implements Subscriber.Listener {
         bufferedBytes += encoded.remaining();
         connection.memory().addOutput(encoded.remaining());
         scheduleServe();
+    }
+
+    /** From now on, the client may pull only some of the queues. */
+    void markDivided() {
+        if (sweep == null) sweep = connection.schedule(this::requeueAbandoned, SWEEP_MILLIS);
+    }
+
+    private void requeueAbandoned() {
+        for (PullQueue queue : queues) {
+            queue.countSweep();
+            if (!queue.isAbandoned() || !queue.holdsDeliveries()) continue;
+            queue.reset();
+            pauseForRewind();
+        }
+        sweep = connection.schedule(this::requeueAbandoned, SWEEP_MILLIS);
+    }
+
+    /** Keeps the order: the choice changes only while the chosen queue has no messages. */
+    private int servingQueue(int wanted) {
+        if (sweep == null || !keepsQueues()) return wanted;
+        int current = substitutes.getOrDefault(wanted, wanted);
+        if (queues.get(current).holdsDeliveries()) return current;
+        int[] pulled = IntStream.range(0, queueCount)
+                .filter(id -> !queues.get(id).isAbandoned())
+                .toArray();
+        int next = pulled.length > 0 && queues.get(wanted).isAbandoned() ? pulled[wanted % pulled.length] : wanted;
+        substitutes.put(wanted, next);
+        return next;
     }
 
     private ArrayDeque<PullQueue.Buffered> bufferOf(PullQueue queue) {
@@ -207,6 +258,7 @@ final class TopicConsumer implements Subscriber.Listener {
 
     private void serve() {
         isServeScheduled = false;
+        if (isStopped) return;
         int wanted = 0;
         boolean needsDrain = false;
         for (PullQueue queue : queues) {
@@ -222,6 +274,7 @@ final class TopicConsumer implements Subscriber.Listener {
     }
 
     private void drained() {
+        if (isStopped) return;
         for (PullQueue queue : queues) {
             queue.respondFrom(bufferOf(queue));
             if (queue.hasNonBlockingPull()) queue.respondEmpty();
@@ -236,7 +289,25 @@ final class TopicConsumer implements Subscriber.Listener {
         queues.forEach(PullQueue::reset);
     }
 
+    /** Gives the client no further messages. It can still commit and send back those that it has. */
+    void stopDelivering() {
+        isStopped = true;
+        subscriber.setCredit(0);
+    }
+
+    boolean isOrderly() {
+        return isOrderly;
+    }
+
+    List<Integer> uncommittedQueues() {
+        return IntStream.range(0, queues.size())
+                .filter(id -> queues.get(id).hasUncommitted())
+                .boxed()
+                .toList();
+    }
+
     void close() {
+        if (sweep != null) sweep.cancel(false);
         if (!connection.isOpen()) queues.forEach(PullQueue::respondUnavailable);
         subscriber.close();
         requeued();

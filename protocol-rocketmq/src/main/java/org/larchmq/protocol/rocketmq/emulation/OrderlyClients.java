@@ -1,4 +1,4 @@
-package org.larchmq.protocol.rocketmq.remoting;
+package org.larchmq.protocol.rocketmq.emulation;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * first pull would otherwise look like a concurrent consumer. Thread safe.
  */
 @NullMarked
-final class OrderlyClients {
+public final class OrderlyClients {
     private static final int MAX_REMEMBERED = 4096;
 
     private final Set<List<String>> recent = new LinkedHashSet<>();

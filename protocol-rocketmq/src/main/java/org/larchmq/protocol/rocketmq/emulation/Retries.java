@@ -1,17 +1,17 @@
-package org.larchmq.protocol.rocketmq.remoting;
+package org.larchmq.protocol.rocketmq.emulation;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
-import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.protocol.rocketmq.message.SystemProperties;
-import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 import org.larchmq.protocol.session.EdgeDelivery;
 import org.larchmq.protocol.session.EdgeSession;
 
@@ -20,7 +20,7 @@ import org.larchmq.protocol.session.EdgeSession;
  * a token. Each session counts its tokens from a random start.
  */
 @NullMarked
-final class Retries {
+public final class Retries {
     private static final OnReturn DEAD_LETTER = new OnReturn(OnReturn.AS_SET, "rejected by the consumer", "");
     private static final String CAUSE = "the listener failed";
 
@@ -49,7 +49,7 @@ final class Retries {
     }
 
     /** A token of an earlier session succeeds: its message was requeued when that session ended. */
-    void sentBack(Json fields, Response response) {
+    public void sentBack(Json fields, Consumer<Answer> done) {
         long token = fields.number("offset", -1);
         Delivered failed = uncommitted.get(token);
         if (failed != null) {
@@ -63,24 +63,24 @@ final class Retries {
         } else if (token >= firstToken && token < nextToken) {
             throw notHeld();
         }
-        session.sync(response.unlessRefused(response::succeed));
+        session.sync(done);
     }
 
     /**
      * A consumer sends a copy to its retry topic when sending back has failed, and an orderly one when it gives a message up. The
      * original is failed instead. If the copy is refused, the client retries locally; an orderly one would then never move on.
      */
-    void sentCopy(SendRequest copy, Response response) {
-        String group = copy.topic().substring(Topics.RETRY.length());
-        String uniqueKey = copy.properties().get(SystemProperties.UNIQUE_KEY);
-        Optional<Delivered> original = uncommitted.values().stream()
+    public void sentCopy(String group, String uniqueKey, boolean isExhausted, Consumer<Answer> done) {
+        Optional<Delivered> original = find(group, uniqueKey);
+        if (original.isPresent()) original.get().delivery.fail(isExhausted ? DEAD_LETTER : OnReturn.causedBy(CAUSE));
+        else if (!isExhausted) throw notHeld();
+        session.sync(done);
+    }
+
+    private Optional<Delivered> find(String group, String uniqueKey) {
+        return uncommitted.values().stream()
                 .filter(each -> each.delivery.isHeld() && each.uniqueKey.equals(uniqueKey) && each.group.equals(group))
                 .findFirst();
-        if (original.isPresent())
-            original.get().delivery.fail(copy.isExhausted() ? DEAD_LETTER : OnReturn.causedBy(CAUSE));
-        else if (!copy.isExhausted()) throw notHeld();
-        session.sync(response.unlessRefused(
-                () -> response.succeed(Map.of("msgId", "0".repeat(32), "queueId", 0, "queueOffset", 0))));
     }
 
     private static ProtocolException notHeld() {
