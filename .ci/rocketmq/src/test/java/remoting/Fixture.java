@@ -194,7 +194,7 @@ abstract class Fixture extends Expectations implements AutoCloseable {
         askOperator("retain " + topic);
     }
 
-    private static synchronized void askOperator(String request) throws IOException {
+    static synchronized void askOperator(String request) throws IOException {
         System.out.println(request);
         expect("done", OPERATOR.readLine());
     }

@@ -2,6 +2,7 @@ package org.larchmq.broker.door;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.session.Answer;
@@ -11,6 +12,7 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ClientIds;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.MessageBodies;
+import org.larchmq.broker.session.QueueMap;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -97,7 +99,17 @@ public final class Door implements BrokerDoor {
 
     @Override
     public void queueLayout(String topic, Consumer<Answer> done) {
-        done.accept(rooms.positions().layout(topic));
+        rooms.positions().layouts().find(topic, done);
+    }
+
+    @Override
+    public boolean supportsPositions() {
+        return rooms.positions().layouts().supportsPositions();
+    }
+
+    @Override
+    public @Nullable QueueMap queueMap(String topic) {
+        return rooms.topology().ownership().queueIds().map(topic);
     }
 
     @Override

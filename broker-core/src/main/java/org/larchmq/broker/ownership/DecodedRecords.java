@@ -46,6 +46,10 @@ final class DecodedRecords<T> {
         return decoded.get(key);
     }
 
+    boolean isEmpty() {
+        return decoded.isEmpty();
+    }
+
     List<T> values() {
         return List.copyOf(decoded.values());
     }

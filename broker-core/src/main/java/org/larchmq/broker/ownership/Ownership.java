@@ -45,6 +45,7 @@ public final class Ownership {
     private final List<Runnable> routeListeners = new ArrayList<>();
     private final List<Consumer<SubscriptionName>> definitionListeners = new ArrayList<>();
     private final GroupId groupId = new GroupId();
+    private final QueueIds queueIds;
     private Consumer<Routes> publisher = published -> {};
 
     /** Runs when the applied routes are published; null if they are. */
@@ -58,8 +59,10 @@ public final class Ownership {
         this.policy = policy;
         if (sharding.directory().isSharded()) routes = readRoutes();
         this.published = routes;
+        this.queueIds = new QueueIds(sharding, policy, this::routes);
         definitions.update(records(PlacementUpdate.SUBSCRIPTIONS));
         sharding.metadata().onApplied(this::refresh);
+        sharding.metadata().onApplied(queueIds::refresh);
         sharding.directory().onChange(this::refresh);
     }
 
@@ -81,6 +84,10 @@ public final class Ownership {
 
     public Routes published() {
         return published;
+    }
+
+    public QueueIds queueIds() {
+        return queueIds;
     }
 
     public Optional<ShardLeader> leaderOfMain() {

@@ -6,8 +6,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.PositionRequest;
+import org.larchmq.broker.session.QueueMap;
 import org.larchmq.broker.sharding.ClusterMetadata;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.routing.PlacementRule;
 
 /** Collects changes of the placement records for one metadata version. */
@@ -17,6 +21,8 @@ public final class PlacementUpdate {
     static final String RULES = ROOT + "rule/";
     static final String SUBSCRIPTIONS = ROOT + "subscription/";
     static final String LOCAL_QUEUES = ROOT + "local/";
+    /** Outside the root, because queue ids outlive the removal of the last other shard. */
+    static final String QUEUES = "queues/";
 
     private final ClusterMetadata metadata;
     private final Map<String, byte[]> changes = new TreeMap<>();
@@ -31,6 +37,15 @@ public final class PlacementUpdate {
 
     public PlacementUpdate put(SubscriptionDefinition definition) {
         return put(SUBSCRIPTIONS + definition.name().key(), definition::encode);
+    }
+
+    public PlacementUpdate put(QueueMap map) {
+        if (map.size() <= PositionRequest.MAX_READ_QUEUES) return put(QUEUES + map.topic(), map::encode);
+        throw new ProtocolException(
+                ErrorCode.LIMIT_REACHED,
+                "the topic '" + map.topic() + "' would have more than " + PositionRequest.MAX_READ_QUEUES
+                        + " RocketMQ queues on its present and past shards; keep it on its shards, lower its"
+                        + " rocketmq.queues, or delete it");
     }
 
     private PlacementUpdate put(String key, Consumer<ByteWriter> value) {
@@ -52,6 +67,10 @@ public final class PlacementUpdate {
 
     public PlacementUpdate remove(SubscriptionDefinition definition) {
         return remove(SUBSCRIPTIONS + definition.name().key());
+    }
+
+    PlacementUpdate remove(QueueMap map) {
+        return remove(QUEUES + map.topic());
     }
 
     private PlacementUpdate remove(String key) {

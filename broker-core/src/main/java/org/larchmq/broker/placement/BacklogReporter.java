@@ -109,7 +109,8 @@ final class BacklogReporter {
     private String cause(Subscription subscription) {
         if (policy.isPaused(subscription.destination())) return " (it is paused)";
         if (state.branches().holderOf(subscription) != null) return " (a prepared transaction has received some)";
-        if (dispatcher.consumers(subscription) == 0) return " (it has no consumer)";
+        if (dispatcher.consumers(subscription) == 0)
+            return subscription.isGroup() ? " (no consumer has committed them)" : " (it has no consumer)";
         Feed feed = dispatcher.feed(subscription);
         if (feed.hasParkedGroups()) return " (a message group is parked)";
         return feed.hasOnlySelectiveConsumers()

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.PlacementUpdate;
+import org.larchmq.broker.ownership.QueueMapWriter;
 import org.larchmq.broker.ownership.Retries;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
@@ -51,12 +52,14 @@ final class ChangeCoordinator {
     private final Ownership ownership;
     private final TopicSubscriptions subscriptions;
     private final ShardQueries queries;
+    private final QueueMapWriter queueMaps;
     private final Set<PlacementRule> running = new HashSet<>();
 
     /** The rules whose phase is complete, each with the former owners to prune. */
     private final Map<PlacementRule, List<String>> ready = new LinkedHashMap<>();
 
-    ChangeCoordinator(CommitCycle cycle, Topology topology, ShardQueries queries) {
+    ChangeCoordinator(CommitCycle cycle, Topology topology, ShardQueries queries, QueueMapWriter queueMaps) {
+        this.queueMaps = queueMaps;
         this.cycle = cycle;
         this.ownership = topology.ownership();
         this.subscriptions = topology.subscriptions();
@@ -146,11 +149,20 @@ final class ChangeCoordinator {
             cycle.runLater(Retries.MAX_DELAY_MILLIS, () -> batch.forEach(rule -> poll(rule, 0)));
     }
 
+    /** Tells the operator which topics get new RocketMQ queues under some rules. */
+    List<String> describeNewQueues(List<PlacementRule> rules) {
+        return ShardReport.abridge(
+                queueMaps.changedBy(ownership.routes().with(rules)),
+                map -> "the topic '" + map.topic() + "' grows to " + map.size() + " RocketMQ read queues; a"
+                        + " broadcasting consumer that is stopped now starts the new ones by its consumeFromWhere");
+    }
+
     /** Writes rules, together with the definitions of the durable subscriptions that thereby leave main or return to it. */
     void write(List<PlacementRule> rules) {
         Routes next = ownership.routes().with(rules);
         PlacementUpdate update = ownership.update();
         rules.forEach(update::put);
+        queueMaps.changedBy(next).forEach(update::put);
         for (Subscription subscription : subscriptions.durable()) {
             SubscriptionDefinition local = SubscriptionDefinition.of(subscription);
             SubscriptionDefinition defined = ownership.definition(local.name());

@@ -6,9 +6,11 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.QueueMapWriter;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.subscription.SubscriptionCoordinator;
 import org.larchmq.broker.subscription.TopologyReconciler;
@@ -26,6 +28,8 @@ public final class Placement {
     private final RoutePublisher publisher;
     private final StrandedDataRecovery stranded;
     private final PlacementAdmin admin;
+    private final QueueMapWriter queueMaps;
+    private final QueueMapReconciler partitions;
 
     public Placement(Rooms rooms, Sharding sharding, ShardQueries queries, Sessions sessions, Dispatcher dispatcher) {
         Foundation core = rooms.shard();
@@ -33,14 +37,22 @@ public final class Placement {
         DestinationPolicy policy = rooms.settings().policy();
         this.ownership = topology.ownership();
         this.subscriptions = rooms.subscriptions();
-        this.coordinator = new ChangeCoordinator(core.cycle(), topology, queries);
+        this.queueMaps = new QueueMapWriter(core, sharding, ownership, queries);
+        this.partitions = new QueueMapReconciler(core, topology);
+        rooms.settings().onChangeOf(name -> {
+            if (!name.equals(DestinationSettings.ROCKETMQ_QUEUES.name())) return;
+            queueMaps.updateAll();
+            core.cycle().later(partitions::reconcileAll); // a copy's settings are applied before its maps
+        });
+        this.coordinator = new ChangeCoordinator(core.cycle(), topology, queries, queueMaps);
         LeftoverScanner leftovers = new LeftoverScanner(core, ownership, dispatcher);
         this.stranded = new StrandedDataRecovery(core, topology, leftovers, coordinator);
         ownership.onRoutesChanged(stranded::check); // before the reconciler deletes anything
         this.reconciler = new TopologyReconciler(core, topology, queries, stranded::isClear);
         this.backlogs = new BacklogReporter(core.state(), ownership, policy, dispatcher);
         this.holds = new PartitionHolds(core, ownership, policy, queries, dispatcher.pauses());
-        this.publisher = new RoutePublisher(sessions, ownership, core.clock());
+        this.publisher = new RoutePublisher(
+                sessions, ownership, core.clock(), new QueueDiscovery(core, ownership, rooms.positions()));
         this.admin = new PlacementAdmin(core.cycle(), sharding, topology, queries, coordinator, publisher, holds);
 
         OwnerPreparation preparation = new OwnerPreparation(core.state(), topology, reconciler, queries);
@@ -58,6 +70,8 @@ public final class Placement {
 
     /** Resumes the changes that an earlier leader has left unfinished. */
     public void begin() {
+        queueMaps.updateAll();
+        partitions.reconcileAll();
         if (!ownership.isSharded()) return;
         stranded.check();
         reconciler.reconcileAll();

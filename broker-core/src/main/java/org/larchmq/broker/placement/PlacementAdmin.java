@@ -296,6 +296,7 @@ public final class PlacementAdmin {
                                 + String.join("; ", cutOff));
             rules.forEach(rule -> details.addAll(describeMoves(rule)));
             details.addAll(cutOff);
+            details.addAll(coordinator.describeNewQueues(rules));
             if (dryRun) {
                 forecast(rules);
                 return;

@@ -35,8 +35,10 @@ final class RoutePublisher {
     private final Sessions sessions;
     private final Ownership ownership;
     private final Clock clock;
+    private final QueueDiscovery discovery;
 
-    RoutePublisher(Sessions sessions, Ownership ownership, Clock clock) {
+    RoutePublisher(Sessions sessions, Ownership ownership, Clock clock, QueueDiscovery discovery) {
+        this.discovery = discovery;
         this.sessions = sessions;
         this.ownership = ownership;
         this.clock = clock;
@@ -85,7 +87,7 @@ final class RoutePublisher {
     }
 
     private List<String> unconfirmed(PlacementRule rule) {
-        List<String> waiting = new ArrayList<>();
+        List<String> waiting = new ArrayList<>(discovery.obstacles(rule));
         for (OpenSession session : List.copyOf(sessions.all())) {
             SessionRoutes own = routesOf(session);
             if (!own.follows() || own.hasConfirmed(rule.version()) || !mustConfirm(session, rule)) continue;

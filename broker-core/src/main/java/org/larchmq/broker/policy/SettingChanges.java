@@ -48,7 +48,7 @@ public final class SettingChanges {
 
     /** @param changed told the name of each changed setting, before the change is committed */
     public void onChangeOf(Consumer<String> changed) {
-        nameListener = changed;
+        nameListener = nameListener.andThen(changed);
     }
 
     /** What counts now. */

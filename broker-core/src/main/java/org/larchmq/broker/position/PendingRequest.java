@@ -58,7 +58,8 @@ final class PendingRequest {
 
     /** Has the answer pass through a function when it is sent. */
     void filterAnswer(UnaryOperator<Answer> function) {
-        filter = function;
+        UnaryOperator<Answer> earlier = filter;
+        filter = answer -> function.apply(earlier.apply(answer));
     }
 
     void run(Step step) {

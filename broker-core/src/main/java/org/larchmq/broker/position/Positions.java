@@ -1,24 +1,19 @@
 package org.larchmq.broker.position;
 
+import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.OwedWork;
 import org.larchmq.broker.delivery.Dispatcher;
-import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.loop.WarningPace;
+import org.larchmq.broker.ownership.QueueIds;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.retry.FailedMessages;
-import org.larchmq.broker.session.Answer;
-import org.larchmq.broker.session.PositionAnswer;
-import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
-import org.larchmq.broker.topology.TopicQueues;
 import org.larchmq.broker.topology.Topology;
-import org.larchmq.message.DestinationKind;
-import org.larchmq.message.Names;
-import org.larchmq.message.ProtocolException;
 
 /** What all sessions of a shard share to serve positions. */
 @NullMarked
@@ -32,6 +27,9 @@ public final class Positions {
     final GroupCommits commits;
     final FailedMessages failures;
     final WarningPace warnings;
+    final QueueIds ids;
+    final Map<Destination, Long> polledWithoutGroupNanos = new WeakHashMap<>();
+    private final QueueLayouts layouts;
     private final QueueAssigner assigner;
 
     public Positions(Foundation shard, DestinationPolicy policy, Topology topology, Dispatcher dispatcher, Backlogs backlogs, OwedWork owed, FailedMessages failures) {
@@ -44,7 +42,12 @@ public final class Positions {
         this.reader = new QueueReader(shard, dispatcher);
         this.commits = new GroupCommits(shard, dispatcher, backlogs, owed);
         this.warnings = new WarningPace(shard.clock());
-        this.assigner = new QueueAssigner(shard, policy, waiting::published);
+        this.ids = topology.ownership().queueIds();
+        this.layouts = new QueueLayouts(shard, policy, topology);
+        this.assigner = new QueueAssigner(shard, policy, topic -> {
+            waiting.published(topic);
+            topology.queueReporter().check(topic.name());
+        });
     }
 
     public QueueAssigner assigner() {
@@ -59,18 +62,13 @@ public final class Positions {
         }
     }
 
-    /** See {@link org.larchmq.broker.session.BrokerDoor#queueLayout}. */
-    public Answer layout(String name) {
-        boolean isSupported = shard.journal().supports(FeatureLevel.V3);
-        Destination topic = shard.state().find(true, name);
-        if (topic != null)
-            return new PositionAnswer.Layout(TopicQueues.writeQueues(policy, topic), TopicQueues.readQueues(policy, topic), isSupported);
-        try {
-            topology.destinations().checkCreatable(DestinationKind.TOPIC, Names.checkName(name));
-        } catch (ProtocolException e) {
-            return new Answer.Refused(e.code(), e.getMessage());
-        }
-        int queues = policy.of(true, name, DestinationSettings.ROCKETMQ_QUEUES);
-        return new PositionAnswer.Layout(queues, queues, isSupported);
+    public QueueLayouts layouts() {
+        return layouts;
+    }
+
+    /** Whether a consumer without a group has waited for a topic's messages since a time. */
+    public boolean wasPolledWithoutGroup(Destination topic, long sinceNanos) {
+        Long last = polledWithoutGroupNanos.get(topic);
+        return last != null && last - sinceNanos >= 0;
     }
 }

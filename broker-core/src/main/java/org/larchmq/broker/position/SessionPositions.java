@@ -70,6 +70,8 @@ public final class SessionPositions {
         new PendingRequest(shard, client, requestId, () -> pending -= weight).run(call -> {
             guard.reserve(OpenObject.POSITION_REQUEST, pending);
             shard.journal().require(FeatureLevel.V3, "an offset in a RocketMQ queue");
+            services.ids.requireSupported();
+            call.filterAnswer(answer -> services.ids.withIds(request, answer));
             if (request instanceof Open open && !SessionRetries.isOwnRetryTopic(open)) open(open);
             if (request instanceof Read read && GroupTopicNames.isRetry(read.topic()))
                 call.filterAnswer(answer -> retries.filter(read, answer));
@@ -91,6 +93,7 @@ public final class SessionPositions {
         Destination topic = authorizedTopic(request);
         boolean keepsMessages = topic.retention() != null || TopicQueues.hasRocketMqClients(topic);
         if (topic.positions() == null && (keepsMessages || request instanceof Commit)) services.assigner().start(topic);
+        if (awaitsIds(call, request, topic)) return;
         if (topic.positions() != null && !topic.positions().isCurrent() && !staysWithinQueue(topic, request)) awaitNumbering(call, request, topic);
         else if (request instanceof Read read) new ReadStep(services, read, () -> readable(read)).run(call);
         else if (request instanceof Commit commit) commit(call, commit, topic);
@@ -107,6 +110,21 @@ public final class SessionPositions {
         if (!(request instanceof Read read)) return false;
         QueueView view = view(topic, read, read.queue());
         return view.hasHad(read.offset()) && read.offset() < view.max();
+    }
+
+    /** Look-ups make do with the expected ids, so that they work while main is down. */
+    private boolean awaitsIds(PendingRequest call, PositionRequest request, Destination topic) {
+        services.topology.queueReporter().check(topic.name());
+        boolean isLookUp = request instanceof PositionRequest.Describe || request instanceof FindTime;
+        if (isLookUp || topic.positions() == null || services.ids.isDurable(topic.name())) return false;
+        if (call.ageMillis() > MAX_NUMBERING_WAIT_MILLIS) {
+            throw new ProtocolException(
+                    ErrorCode.SHARD_UNAVAILABLE,
+                    "shard 'main' has yet to record the queues of " + topic
+                            + "; try again, and see 'larchmq shard list'");
+        }
+        call.runAfter(RETRY_MILLIS, again -> dispatch(again, request));
+        return true;
     }
 
     private void awaitNumbering(PendingRequest call, PositionRequest request, Destination topic) {
@@ -170,7 +188,8 @@ public final class SessionPositions {
         if (existing == null) guard.created(group);
     }
 
-    private QueueView view(Destination topic, PositionRequest request, int queue) {
+    private QueueView view(Destination topic, PositionRequest request, int id) {
+        int queue = services.ids.queueOf(topic.name(), id);
         if (queue < 0 || queue >= PositionRequest.MAX_QUEUES) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE, topic + " has the queues 0 to " + (TopicQueues.readQueues(services.policy, topic) - 1) + ", not " + queue);
@@ -193,6 +212,8 @@ public final class SessionPositions {
                             + " messages may be delivered to both. Remedy: use one kind of client in a group",
                     read.group());
         }
+        if (group == null && read.waitMillis() > 0)
+            services.polledWithoutGroupNanos.put(topic, shard.clock().nanoTime());
         return view(topic, read, read.queue());
     }
 
@@ -221,10 +242,11 @@ public final class SessionPositions {
     }
 
     private Answer describe(Destination topic, PositionRequest request) {
-        List<PositionAnswer.Range> ranges = IntStream.range(0, TopicQueues.readQueues(services.policy, topic))
+        int queues = Math.max(TopicQueues.readQueues(services.policy, topic), services.ids.countHere(topic.name()));
+        List<PositionAnswer.Range> ranges = IntStream.range(0, queues)
                 .mapToObj(queue -> topic.positions() == null
                         ? new PositionAnswer.Range(0, 0, 0, NONE, NONE, NONE)
-                        : view(topic, request, queue).range(shard.log()))
+                        : new QueueView(topic.positions(), group(topic, request), queue).range(shard.log()))
                 .toList();
         return new PositionAnswer.Queues(ranges, topic.retention() != null);
     }

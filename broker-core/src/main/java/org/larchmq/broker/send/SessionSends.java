@@ -74,7 +74,7 @@ public final class SessionSends {
         FirstOffset next = survives && client.wantsPositions() ? nextRow(destination, message) : null;
         if (!mustBeLogged && survives && isUnwanted(destination, message)) writer.discard(client, destination, message);
         else writer.store(client, destination, message, id, delayed);
-        if (next != null) PositionReceipts.sendWhenCommitted(sends.shard, client, sendSequence, next);
+        if (next != null) PositionReceipts.sendWhenCommitted(sends.shard, destinations.queueIds(), client, sendSequence, next);
         if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only

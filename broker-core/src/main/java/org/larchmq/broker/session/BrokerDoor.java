@@ -2,6 +2,7 @@ package org.larchmq.broker.session;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.routing.Routes;
 
@@ -53,6 +54,13 @@ public interface BrokerDoor {
      * created. It needs no session, because RocketMQ clients need not log in to a name server.
      */
     void queueLayout(String topic, Consumer<Answer> done);
+
+    /** Whether every shard has the feature level for {@link PositionRequest}s. */
+    boolean supportsPositions();
+
+    /** Returns the shards of a topic's read queues; null if all are on main, under their own numbers. */
+    @Nullable
+    QueueMap queueMap(String topic);
 
     /** The name of this shard. */
     String shard();

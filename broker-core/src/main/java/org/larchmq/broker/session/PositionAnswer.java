@@ -2,6 +2,7 @@ package org.larchmq.broker.session;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.Trail;
@@ -13,7 +14,12 @@ public sealed interface PositionAnswer extends Answer {
     int MAX_BODY_BYTES = 16 << 20;
 
     /** A position. */
-    record At(int queue, long offset) implements PositionAnswer {}
+    record At(int queue, long offset) implements PositionAnswer {
+        /** Returns a callback that passes this position on in place of {@link Answer#DONE}. */
+        public Consumer<Answer> insteadOfDone(Consumer<Answer> done) {
+            return answer -> done.accept(answer == DONE ? this : answer);
+        }
+    }
 
     /**
      * How many queues a topic has; see {@link BrokerDoor#queueLayout}.

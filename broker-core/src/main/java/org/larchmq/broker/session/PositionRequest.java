@@ -24,6 +24,11 @@ public sealed interface PositionRequest {
 
     String group();
 
+    /** The cluster-wide id of the queue that it concerns; see {@link QueueMap}. */
+    default int queue() {
+        return Describe.ALL_QUEUES;
+    }
+
     /**
      * Prepares a topic for a consumer: creates it, starts its positions and its default retention, and creates the group without
      * offsets. Answers {@link PositionAnswer.Queues} when that is durable. Needs {@code consume}.

@@ -34,6 +34,7 @@ import org.larchmq.broker.guard.RuleRecords;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.QueueReporter;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.placement.Placement;
 import org.larchmq.broker.policy.DestinationPolicy;
@@ -282,7 +283,8 @@ public final class Shard {
                 dispatcher,
                 ownership,
                 new MissingPartitions(ownership, destinations, queries, cycle),
-                new DestinationLookup(state, ownership, queries));
+                new DestinationLookup(state, ownership, queries),
+                new QueueReporter(core, sharding.calls(), ownership));
     }
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions, FailedMessages failures) {

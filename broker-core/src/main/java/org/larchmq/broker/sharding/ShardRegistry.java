@@ -37,6 +37,8 @@ public final class ShardRegistry {
     private final Map<String, List<String>> differingSettings = new HashMap<>();
     private final Map<String, Integer> featureLevels = new HashMap<>();
     private boolean hasReportedOrphan;
+    private Runnable shardReported = () -> {};
+    private Runnable shardRemoved = () -> {};
 
     ShardRegistry(
             Foundation core,
@@ -61,6 +63,16 @@ public final class ShardRegistry {
     /** Adds a listener that runs when some {@link #committedVersion} has grown. */
     public void onProgress(Runnable listener) {
         publisher.onProgress(listener);
+    }
+
+    /** Sets the listener that runs on main when a shard has joined or polled. It may write metadata. */
+    public void onShardReported(Runnable listener) {
+        shardReported = listener;
+    }
+
+    /** Sets the listener that runs on main after a shard is removed. It may write metadata. */
+    public void onShardRemoved(Runnable listener) {
+        shardRemoved = listener;
     }
 
     /** Waits until some shards have committed a version, and reports those that have not done so in time. */
@@ -137,6 +149,7 @@ public final class ShardRegistry {
         publisher.forget(name);
         differingSettings.remove(name);
         featureLevels.remove(name);
+        shardRemoved.run();
         LOG.info("Shard '{}' is removed", name);
         return version;
     }
@@ -250,6 +263,7 @@ public final class ShardRegistry {
         if (!directory.shards().containsAll(List.of(shard, directory.current())))
             metadata.write(ShardRecords.put(shard));
         if (isNew) LOG.info("Shard '{}' has joined the cluster", name);
+        shardReported.run();
 
         List<String> differing = differences(poll.settings());
         if (!differing.equals(differingSettings.put(name, differing)) && !differing.isEmpty()) {

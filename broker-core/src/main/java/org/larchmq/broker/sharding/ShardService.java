@@ -10,5 +10,6 @@ public enum ShardService {
     PLACEMENT,
     SUBSCRIPTIONS,
     TRANSACTIONS,
-    PROXY
+    PROXY,
+    QUEUES
 }

@@ -74,7 +74,8 @@ public final class DestinationLookup {
                 claimed.size() == MAX_WARNINGS ? ". Further names are not logged" : "");
     }
 
-    private void search(DestinationKind kind, String name, Consumer<Answer> done) {
+    /** Like {@link #find}, without its warning for AMQP clients. */
+    public void search(DestinationKind kind, String name, Consumer<Answer> done) {
         boolean isTopic = kind.isTopic();
         List<String> shards =
                 ownership.isSharded() ? ownership.routes().readers(kind, name) : List.of(ownership.self());

@@ -2,6 +2,7 @@ package org.larchmq.broker.topology;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
@@ -22,12 +23,17 @@ public final class DestinationRemoval {
     private final Dispatcher dispatcher;
     private final Set<SessionDestinations> sessions = new HashSet<>();
     private final Holders holders = new Holders();
+    private Consumer<String> topicDeleted = name -> {};
 
     public DestinationRemoval(DestinationPolicy policy, ShardState state, Journal journal, Dispatcher dispatcher) {
         this.policy = policy;
         this.state = state;
         this.journal = journal;
         this.dispatcher = dispatcher;
+    }
+
+    void onTopicDeleted(Consumer<String> listener) {
+        topicDeleted = listener;
     }
 
     Holders holders() {
@@ -113,6 +119,7 @@ public final class DestinationRemoval {
     public void delete(Destination destination) {
         journal.append(new DestinationDeleted(destination.id()));
         holders.deleted(destination);
+        if (destination.isTopic()) topicDeleted.accept(destination.name());
     }
 
     /** Deletes a destination; throws DESTINATION_IN_USE unless it is unused and empty. */

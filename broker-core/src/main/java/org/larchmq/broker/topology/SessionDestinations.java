@@ -12,6 +12,7 @@ import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.guard.SessionGuard;
+import org.larchmq.broker.ownership.QueueIds;
 import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
@@ -101,6 +102,10 @@ public final class SessionDestinations {
     /** Translates the session's handles to the ids that {@link #find} takes. */
     public SessionRoutes routes() {
         return routes;
+    }
+
+    public QueueIds queueIds() {
+        return topology.ownership().queueIds();
     }
 
     public List<Destination> opened() {
@@ -226,8 +231,10 @@ public final class SessionDestinations {
                     guard.require(permission, DestinationKind.TOPIC, name);
                 if (state.find(true, name) == null) topology.destinations().checkCreatable(DestinationKind.TOPIC, name);
             }
-            cycle.doneWhenCommitted(client.output(), requestId);
-            cycle.schedule();
+            topology.queueReporter().check(name, () -> {
+                if (!client.hasEnded()) cycle.doneWhenCommitted(client.output(), requestId);
+                cycle.schedule();
+            });
         } catch (ProtocolException e) {
             refuse(requestId, e.code(), e.getMessage());
         }

@@ -4,6 +4,7 @@ import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.QueueReporter;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
@@ -26,6 +27,7 @@ public final class Topology {
     private final Ownership ownership;
     private final MissingPartitions missingPartitions;
     private final DestinationLookup lookup;
+    private final QueueReporter queueReporter;
 
     public Topology(
             BrokerSettings settings,
@@ -37,7 +39,10 @@ public final class Topology {
             Dispatcher dispatcher,
             Ownership ownership,
             MissingPartitions missingPartitions,
-            DestinationLookup lookup) {
+            DestinationLookup lookup,
+            QueueReporter queueReporter) {
+        this.queueReporter = queueReporter;
+        removal.onTopicDeleted(queueReporter::check);
         this.lookup = lookup;
         this.missingPartitions = missingPartitions;
         this.ownership = ownership;
@@ -77,9 +82,14 @@ public final class Topology {
         Destination topic = definition.isPattern()
                 ? patterns.open(definition.topic())
                 : destinations.openOwnTopic(definition.topic());
-        if (definition.isGroup())
-            subscriptions.openGroup(
-                    topic, definition.terms(), definition.name().findIn(state), definition.groupStart());
+        Subscription existing = definition.name().findIn(state);
+        // a group that is already active gets all messages of a new partition, whatever its consumers' start rule
+        boolean isNewPartition = existing == null && definition.state() == SubscriptionDefinition.State.ACTIVE;
+        ConsumerRequest.GroupStart start =
+                isNewPartition && definition.groupStart() == ConsumerRequest.GroupStart.POSITIONS
+                        ? ConsumerRequest.GroupStart.EARLIEST
+                        : definition.groupStart();
+        if (definition.isGroup()) subscriptions.openGroup(topic, definition.terms(), existing, start);
         else subscriptions.create(topic, definition.terms(), "");
         if (topic.isPattern()) destinations.patternBecameDurable(topic);
     }
@@ -107,7 +117,11 @@ public final class Topology {
         return missingPartitions;
     }
 
-    DestinationLookup lookup() {
+    public QueueReporter queueReporter() {
+        return queueReporter;
+    }
+
+    public DestinationLookup lookup() {
         return lookup;
     }
 

@@ -10,6 +10,7 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.MessageBodies;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
@@ -173,7 +174,23 @@ final class ProxyOutput implements SessionOutput {
     @Override
     public void answered(int requestId, Answer answer) {
         if (isStalled) begin(Event.STALLED);
-        ProxyCodec.put(begin(Event.ANSWERED).putInt(requestId), answer);
+        if (answer instanceof PositionAnswer.Batch batch) answerInParts(requestId, batch);
+        else ProxyCodec.put(begin(Event.ANSWERED).putInt(requestId), answer);
+    }
+
+    private void answerInParts(int requestId, PositionAnswer.Batch batch) {
+        windowBytes -= batch.sizeBytes();
+        ByteWriter whole = new ByteWriter(batch.sizeBytes() + 64 * (1 + batch.messages().size()));
+        ProxyCodec.put(whole, batch);
+        int at = 0;
+        for (; whole.size() - at > ProxyFrames.ANSWER_PART_BYTES; at += ProxyFrames.ANSWER_PART_BYTES)
+            begin(Event.ANSWER_PART).putBytes(whole.array(), at, ProxyFrames.ANSWER_PART_BYTES);
+        begin(Event.ANSWERED).putInt(requestId).putBytes(whole.array(), at, whole.size() - at);
+    }
+
+    @Override
+    public void positioned(long key, PositionAnswer.At position) {
+        begin(Event.POSITIONED).putLong(key).putInt(position.queue()).putLong(position.offset());
     }
 
     @Override

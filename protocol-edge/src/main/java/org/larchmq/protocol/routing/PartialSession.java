@@ -9,7 +9,6 @@ import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.Messages;
-import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
@@ -27,11 +26,6 @@ abstract class PartialSession implements BrokerSession {
     @Override
     public Client client() {
         throw unsupported("client");
-    }
-
-    @Override
-    public void positions(int requestId, PositionRequest request) {
-        throw unsupported("positions");
     }
 
     @Override

@@ -17,7 +17,6 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.CreditRequest;
-import org.larchmq.broker.session.OnReturn;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ProtocolException;
@@ -47,8 +46,7 @@ public final class ProxiedCalls {
             case ACKNOWLEDGE -> session.acknowledge(in.getInt(), deliveries(in));
             case GIVE_BACK ->
                 session.giveBack(in.getInt(), deliveries(in), constant(in, BrokerSession.GivenBack.class));
-            case GIVE_BACK_ONE ->
-                session.giveBack(in.getInt(), in.getLong(), new OnReturn(in.getLong(), in.getString(), in.getString()));
+            case GIVE_BACK_ONE -> session.giveBack(in.getInt(), in.getLong(), ProxyCodec.onReturn(in));
             case SEEN -> session.seen(in.getInt(), in.getLong());
             case CONSUME -> session.consume(in.getInt(), consumerRequest(in));
             case CLOSE_CONSUMER -> session.closeConsumer(in.getInt(), in.getInt(), in.getLong());
@@ -67,6 +65,7 @@ public final class ProxiedCalls {
             case CROSS_SHARD -> session.crossShard(in.getInt(), crossShardRequest(in));
             case HALF -> session.half(in.getInt(), halfRequest(in));
             case RESCHEDULE -> session.reschedule(in.getInt(), cancel(in));
+            case POSITIONS -> session.positions(in.getInt(), PositionCodec.request(in));
             case LEAVE -> session.leave(in.getInt());
 
             default -> throw ProtocolException.malformed(call + " is out of sequence");

@@ -18,6 +18,8 @@ import org.larchmq.broker.session.GroupAnswer;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
+import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ByteReader;
@@ -174,6 +176,16 @@ public final class ProxyCodec {
                 constant(in, ConsumerRequest.GroupStart.class));
     }
 
+    static void put(ByteWriter out, OnReturn outcome) {
+        out.putLong(outcome.retryAfterMillis())
+                .putString(outcome.deadLetterReason())
+                .putString(outcome.cause());
+    }
+
+    static OnReturn onReturn(ByteReader in) {
+        return new OnReturn(in.getLong(), in.getString(), in.getString());
+    }
+
     private static ByteWriter put(ByteWriter out, MessageId id) {
         return out.putLong(id.producerId()).putLong(id.sequence());
     }
@@ -296,6 +308,8 @@ public final class ProxyCodec {
             GroupCodec.put(out.putByte(8), group);
         } else if (answer instanceof Answer.Granted granted) {
             out.putByte(6).putInt(granted.messages());
+        } else if (answer instanceof PositionAnswer position) {
+            PositionCodec.put(out.putByte(7), position);
         } else {
             put(out.putByte(0), ErrorCode.INTERNAL, "cannot proxy " + answer);
         }
@@ -310,6 +324,7 @@ public final class ProxyCodec {
             case 4 -> new Answer.SubscriptionFound(source(in), terms(in));
             case 5 -> new Answer.PreparedParts(Set.copyOf(list(in, Part::decode)));
             case 6 -> new Answer.Granted(in.getInt());
+            case 7 -> PositionCodec.answer(in);
             case 8 -> GroupCodec.answer(in);
             default -> throw unknown("answer");
         };

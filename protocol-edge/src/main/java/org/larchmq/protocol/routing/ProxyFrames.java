@@ -3,6 +3,7 @@ package org.larchmq.protocol.routing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.wire.Protocol;
 
@@ -23,7 +24,10 @@ public final class ProxyFrames {
 
     public static final int MAX_FRAME_BYTES = Protocol.MAX_FRAME_BYTES + (64 << 10);
 
-    /** Deliveries that a shard sends before the proxy has passed them on. */
+    public static final int ANSWER_PART_BYTES = 1 << 20;
+    /** A batch of a read ends after 4 MiB, but its last message may have a large body. */
+    public static final int MAX_ANSWER_BYTES = 2 * PositionAnswer.MAX_BODY_BYTES;
+    /** Deliveries and batches that a shard sends before the proxy has passed them on. */
     public static final int WINDOW_BYTES = 2 << 20;
 
     /** Both ends send a frame at least so often, and give up after {@link #MAX_SILENT_HEARTBEATS}. */
@@ -72,7 +76,9 @@ public final class ProxyFrames {
         REQUEST_CREDIT,
         CONTINUE_GROUP,
         SETTLE_RECEIPT,
-        GROUPS
+        GROUPS,
+        /** Only when every shard has feature level 3. */
+        POSITIONS
     }
 
     /** From the shard. The ordinals are the frame types: add at the end. */
@@ -90,7 +96,11 @@ public final class ProxyFrames {
         CONSUMER_ENDED,
         CHECK,
         /** Only to a proxy that has set the flag for credit, since release 0.3 does not know it. */
-        DESTINATION_DELETED
+        DESTINATION_DELETED,
+        /** Only to a proxy that has set the flag for positions, which follows that for credit. */
+        POSITIONED,
+        /** The next bytes of a long answer, whose ANSWERED follows the last part and has the rest. */
+        ANSWER_PART
     }
 
     private final ByteWriter out = new ByteWriter(256);

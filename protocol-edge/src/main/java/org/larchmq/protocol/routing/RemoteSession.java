@@ -15,6 +15,7 @@ import org.larchmq.broker.session.GroupRequest;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.ByteWriter;
@@ -119,13 +120,7 @@ final class RemoteSession extends PartialSession {
 
     @Override
     public void giveBack(int consumerId, long sequence, OnReturn said) {
-        connection
-                .begin(Call.GIVE_BACK_ONE)
-                .putInt(consumerId)
-                .putLong(sequence)
-                .putLong(said.retryAfterMillis())
-                .putString(said.deadLetterReason())
-                .putString(said.cause());
+        put(connection.begin(Call.GIVE_BACK_ONE).putInt(consumerId).putLong(sequence), said);
     }
 
     @Override
@@ -234,6 +229,11 @@ final class RemoteSession extends PartialSession {
     @Override
     public void reschedule(int requestId, ScheduleRequest request) {
         put(connection.begin(Call.RESCHEDULE).putInt(requestId), (ScheduleRequest.Cancel) request);
+    }
+
+    @Override
+    public void positions(int requestId, PositionRequest request) {
+        PositionCodec.put(connection.begin(Call.POSITIONS).putInt(requestId), request);
     }
 
     @Override

@@ -43,6 +43,7 @@ public final class RoutingSession extends PartialSession {
     private final ConsumerRouter consumers;
     private final GroupRouter groups;
     private final PendingMessageRouter pendingMessages;
+    private final PositionRouter positions;
     private final Map<Integer, RoutedBrowser> browsers = new HashMap<>();
 
     /** The shards whose acknowledgements may not be durable yet, each with the number of its last one. */
@@ -61,6 +62,7 @@ public final class RoutingSession extends PartialSession {
         this.consumers = new ConsumerRouter(links);
         this.groups = new GroupRouter(links);
         this.pendingMessages = new PendingMessageRouter(links, sends);
+        this.positions = new PositionRouter(links, door);
     }
 
     private final class LinkEvents implements ShardLinks.Listener {
@@ -249,8 +251,7 @@ public final class RoutingSession extends PartialSession {
 
     @Override
     public void positions(int requestId, PositionRequest request) {
-        if (requestId == 0) links.local().call(broker -> broker.positions(0, request));
-        else links.local().request((broker, id) -> broker.positions(id, request), answerTo(requestId));
+        positions.handle(request, requestId == 0 ? null : answerTo(requestId));
     }
 
     @Override
@@ -336,11 +337,13 @@ public final class RoutingSession extends PartialSession {
     /** Ends the sessions on other shards. The local one lasts until {@link #ended}. */
     @Override
     public void leave(int requestId) {
+        positions.flush();
         links.leave(answerTo(requestId));
     }
 
     @Override
     public void ended() {
+        positions.flush();
         consumers.sessionEnded();
         links.end();
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.CreditRequest;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
@@ -216,6 +217,7 @@ final class SendRouter {
         if (isLarge) upload = null;
         Consumer<Answer> done = answer -> {
             if (body != null) body.release();
+            if (answer instanceof PositionAnswer.At position) host.positioned(sendSequence, position);
             if (answer instanceof Answer.Refused refused) host.refused(sendSequence, refused.code(), refused.why());
             else host.confirmed(sendSequence);
         };

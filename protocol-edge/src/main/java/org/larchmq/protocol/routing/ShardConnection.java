@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,11 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.routing.ProxyFrames.Call;
@@ -46,6 +49,7 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
     private State state = State.CONNECTING;
     private @Nullable CompletableFuture<Channel> dialing;
     private @Nullable Channel channel;
+    private @Nullable ByteWriter answerParts;
     private int revision;
     private long lastBodyId;
     private int unwrittenBytes;
@@ -164,7 +168,9 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
             }
             case CONFIRMED -> link.confirmed(in.getLong());
             case REFUSED -> link.sendAnswered(in.getLong(), ProxyCodec.refusal(in));
-            case ANSWERED -> link.answered(in.getInt(), ProxyCodec.answer(in));
+            case POSITIONED -> link.positioned(in.getLong(), new PositionAnswer.At(in.getInt(), in.getLong()));
+            case ANSWER_PART -> addAnswerPart(in);
+            case ANSWERED -> answered(in.getInt(), answerParts == null ? in : addAnswerPart(in));
             case DELIVER -> deliver(in);
             case BODY_PART -> {
                 RemoteBody body = bodies.get(in.getLong());
@@ -176,6 +182,30 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
                 link.destinationDeleted(ProxyCodec.constant(in, DestinationKind.class), in.getString());
             case CHECK -> link.check(ProxyCodec.halfCheck(in));
         }
+    }
+
+    /** Returns a reader of all parts so far. */
+    private ByteReader addAnswerPart(ByteReader part) {
+        if (answerParts == null) answerParts = new ByteWriter(2 * ProxyFrames.ANSWER_PART_BYTES);
+        if (answerParts.size() + part.remaining() > ProxyFrames.MAX_ANSWER_BYTES)
+            throw ProtocolException.malformed("a shard's answer exceeds " + ProxyFrames.MAX_ANSWER_BYTES + " bytes");
+        host.countBuffered(part.remaining());
+        answerParts.putBytes(part.getBytes(part.remaining()));
+        return new ByteReader(ByteBuffer.wrap(answerParts.array(), 0, answerParts.size()));
+    }
+
+    private void dropAnswerParts() {
+        if (answerParts != null) host.countBuffered(-answerParts.size());
+        answerParts = null;
+    }
+
+    private void answered(int requestId, ByteReader in) {
+        Answer answer = ProxyCodec.answer(in);
+        dropAnswerParts();
+        link.answered(requestId, answer);
+        if (!(answer instanceof PositionAnswer.Batch batch)) return;
+        usedWindowBytes += batch.sizeBytes();
+        host.later(this::reopenWindow);
     }
 
     /** Both ends number the large bodies in the order of delivery. */
@@ -233,6 +263,7 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
 
     private void close(long lingerMillis) {
         state = State.CLOSED;
+        dropAnswerParts();
         if (dialing != null) dialing.cancel(false);
         Channel open = channel;
         if (open != null) tasksOf(open).executeLater(open::close, lingerMillis);

@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.ObjLongConsumer;
@@ -18,6 +20,7 @@ import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.Login;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -50,6 +53,9 @@ final class ShardLink implements SessionOutput {
     private final @Nullable ShardConnection connection;
     private final BrokerSession session;
     private final Map<Integer, Consumer<Answer>> requests = new HashMap<>();
+    /** The ids of those requests that are queries. */
+    private final Set<Integer> queries = new HashSet<>();
+
     private final Map<Long, Consumer<Answer>> sends = new HashMap<>();
     private final Map<Integer, Receiver> receivers = new HashMap<>();
     private final ArrayDeque<Transfer> outbox = new ArrayDeque<>(1);
@@ -99,7 +105,7 @@ final class ShardLink implements SessionOutput {
 
     /** Whether losing the link would leave an outcome unknown, or end a consumer. */
     boolean isBusy() {
-        return !requests.isEmpty() || !sends.isEmpty() || !receivers.isEmpty() || !outbox.isEmpty();
+        return requests.size() > queries.size() || !sends.isEmpty() || !receivers.isEmpty() || !outbox.isEmpty();
     }
 
     // ---- to the shard
@@ -120,6 +126,16 @@ final class ShardLink implements SessionOutput {
         requests.put(id, done);
         if (failure != null) answered(id, failure);
         else call(broker -> request.accept(broker, id));
+    }
+
+    /** Makes a request that the client can repeat. If the link is lost, it is refused and the client stays connected. */
+    void query(ObjIntConsumer<BrokerSession> query, Consumer<Answer> done) {
+        request(
+                (broker, id) -> {
+                    queries.add(id);
+                    query.accept(broker, id);
+                },
+                done);
     }
 
     private int nextId() {
@@ -228,7 +244,21 @@ final class ShardLink implements SessionOutput {
     @Override
     public void answered(int requestId, Answer answer) {
         Consumer<Answer> done = requests.remove(requestId);
-        if (done != null) host.later(() -> done.accept(answer));
+        queries.remove(requestId);
+        if (done == null) return;
+        // counted at once, so that the shard does not answer all waiting reads before the client gets the first
+        int bytes = answer instanceof PositionAnswer.Batch batch ? batch.sizeBytes() : 0;
+        if (bytes > 0) host.countBuffered(bytes);
+        host.later(() -> {
+            if (bytes > 0) host.countBuffered(-bytes);
+            done.accept(answer);
+        });
+    }
+
+    @Override
+    public void positioned(long key, PositionAnswer.At position) {
+        if (key > 0) sends.computeIfPresent(key, (sequence, done) -> position.insteadOfDone(done));
+        else requests.computeIfPresent((int) -key, (requestId, done) -> position.insteadOfDone(done));
     }
 
     void consumerEnded(int consumerId, Answer.Refused why) {

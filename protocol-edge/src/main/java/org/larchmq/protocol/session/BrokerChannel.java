@@ -372,12 +372,8 @@ final class BrokerChannel implements RouterHost {
 
     @Override
     public void positioned(long key, PositionAnswer.At position) {
-        if (key > 0) sends.computeIfPresent(key, (sequence, done) -> withPosition(done, position));
-        else requests.computeIfPresent((int) -key, (requestId, done) -> withPosition(done, position));
-    }
-
-    private static Consumer<Answer> withPosition(Consumer<Answer> done, PositionAnswer.At position) {
-        return answer -> done.accept(answer == Answer.DONE ? position : answer);
+        if (key > 0) sends.computeIfPresent(key, (sequence, done) -> position.insteadOfDone(done));
+        else requests.computeIfPresent((int) -key, (requestId, done) -> position.insteadOfDone(done));
     }
 
     @Override

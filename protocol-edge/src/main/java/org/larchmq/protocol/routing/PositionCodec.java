@@ -1,0 +1,144 @@
+package org.larchmq.protocol.routing;
+
+import static org.larchmq.protocol.routing.ProxyCodec.constant;
+import static org.larchmq.protocol.routing.ProxyCodec.flag;
+import static org.larchmq.protocol.routing.ProxyCodec.list;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.broker.session.PositionRequest;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.Trail;
+
+/** Encodes position requests and their answers, by the rules of {@link ProxyCodec}. An optional value follows a flag. */
+@NullMarked
+final class PositionCodec {
+    private PositionCodec() {}
+
+    static void put(ByteWriter out, PositionRequest request) {
+        out.putString(request.topic()).putString(request.group());
+        if (request instanceof PositionRequest.Open) {
+            out.putByte(0);
+        } else if (request instanceof PositionRequest.Describe describe) {
+            out.putByte(1).putInt(describe.queue());
+        } else if (request instanceof PositionRequest.FindTime find) {
+            out.putByte(2).putInt(find.queue()).putLong(find.timeMillis());
+        } else if (request instanceof PositionRequest.Read read) {
+            out.putByte(3).putInt(read.queue()).putLong(read.offset()).putString(read.selector());
+            ProxyCodec.put(out, read.skipsSettled());
+            out.putInt(read.maxMessages()).putInt(read.maxBytes()).putInt(read.waitMillis());
+        } else if (request instanceof PositionRequest.Commit commit) {
+            ProxyCodec.put(out.putByte(4).putInt(commit.queue()).putLong(commit.offset()), commit.mode());
+        } else if (request instanceof PositionRequest.Fail fail) {
+            out.putByte(5).putInt(fail.queue()).putLong(fail.offset()).putString(fail.messageId());
+            out.putInt(fail.attempts()).putInt(fail.maxDeliveries());
+            ProxyCodec.put(out, fail.outcome());
+        } else {
+            throw new IllegalArgumentException("cannot proxy " + request);
+        }
+    }
+
+    static PositionRequest request(ByteReader in) {
+        String topic = in.getString();
+        String group = in.getString();
+        return switch (in.getByte()) {
+            case 0 -> new PositionRequest.Open(topic, group);
+            case 1 -> new PositionRequest.Describe(topic, group, in.getInt());
+            case 2 -> new PositionRequest.FindTime(topic, group, in.getInt(), in.getLong());
+            case 3 ->
+                new PositionRequest.Read(
+                        topic,
+                        group,
+                        in.getInt(),
+                        in.getLong(),
+                        in.getString(),
+                        flag(in),
+                        in.getInt(),
+                        in.getInt(),
+                        in.getInt());
+            case 4 ->
+                new PositionRequest.Commit(
+                        topic, group, in.getInt(), in.getLong(), constant(in, PositionRequest.CommitMode.class));
+            case 5 ->
+                new PositionRequest.Fail(
+                        topic,
+                        group,
+                        in.getInt(),
+                        in.getLong(),
+                        in.getString(),
+                        in.getInt(),
+                        in.getInt(),
+                        ProxyCodec.onReturn(in));
+            default -> throw ProxyCodec.unknown("position request");
+        };
+    }
+
+    static void put(ByteWriter out, PositionAnswer answer) {
+        if (answer instanceof PositionAnswer.At at) {
+            out.putByte(0).putInt(at.queue()).putLong(at.offset());
+        } else if (answer instanceof PositionAnswer.Queues queues) {
+            out.putByte(1).putInt(queues.ranges().size());
+            queues.ranges().forEach(range -> put(out, range));
+            ProxyCodec.put(out, queues.isRetained());
+        } else if (answer instanceof PositionAnswer.Batch batch) {
+            ProxyCodec.put(out.putByte(2), batch.status());
+            out.putInt(batch.messages().size());
+            batch.messages().forEach(message -> put(out, message));
+            out.putLong(batch.next()).putLong(batch.min()).putLong(batch.max());
+        } else {
+            throw new IllegalArgumentException("cannot proxy " + answer);
+        }
+    }
+
+    static PositionAnswer answer(ByteReader in) {
+        return switch (in.getByte()) {
+            case 0 -> new PositionAnswer.At(in.getInt(), in.getLong());
+            case 1 -> new PositionAnswer.Queues(list(in, PositionCodec::range), flag(in));
+            case 2 ->
+                new PositionAnswer.Batch(
+                        constant(in, PositionAnswer.Status.class),
+                        list(in, PositionCodec::message),
+                        in.getLong(),
+                        in.getLong(),
+                        in.getLong());
+            default -> throw ProxyCodec.unknown("position answer");
+        };
+    }
+
+    private static void put(ByteWriter out, PositionAnswer.Range range) {
+        out.putLong(range.first()).putLong(range.min()).putLong(range.max());
+        out.putLong(range.groupOffset()).putLong(range.lastMillis()).putLong(range.consumedMillis());
+    }
+
+    private static PositionAnswer.Range range(ByteReader in) {
+        return new PositionAnswer.Range(
+                in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    private static void put(ByteWriter out, PositionAnswer.Message message) {
+        out.putLong(message.offset()).putLong(message.timeMillis()).putInt(message.attempts());
+        ProxyCodec.put(out, message.encoded(), 0, message.encoded().limit());
+        Trail trail = message.trail();
+        ProxyCodec.put(out, trail != null);
+        if (trail != null) trail.encode(out);
+        ByteBuffer body = message.largeBody();
+        ProxyCodec.put(out, body != null);
+        if (body != null) ProxyCodec.put(out, body, body.position(), body.remaining());
+    }
+
+    private static PositionAnswer.Message message(ByteReader in) {
+        return new PositionAnswer.Message(
+                in.getLong(),
+                in.getLong(),
+                in.getInt(),
+                copy(in),
+                flag(in) ? Trail.decode(in) : null,
+                flag(in) ? copy(in) : null);
+    }
+
+    private static ByteBuffer copy(ByteReader in) {
+        return ByteBuffer.wrap(in.getBytes(in.getSize()));
+    }
+}
