@@ -1,20 +1,27 @@
 package org.larchmq.broker.placement;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.broker.shard.PositionHistory;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
+import org.larchmq.message.MessageLayout;
 
 /** Numbers the messages of each group, and checks that every queue and subscription gets each one once and in order. */
 public final class GroupHistory {
     private final Map<String, Map<String, Integer>> sentByDestination = new TreeMap<>();
     private final Map<String, Reader> readers = new TreeMap<>();
+    /** Only one topic of a run has positions. */
+    final PositionHistory positions = new PositionHistory();
 
     /** The n-th message of a group, from 1. A group whose name ends with a hyphen is sent without JMSXGroupID. */
     public record Item(String group, int number) {
@@ -29,7 +36,16 @@ public final class GroupHistory {
         }
 
         public static Item of(Delivery delivery) {
-            String[] words = new String(delivery.body(), StandardCharsets.UTF_8).split(" ", 3);
+            return of(delivery.body());
+        }
+
+        static Item of(PositionAnswer.Message message) {
+            ByteBuffer encoded = message.encoded();
+            return of(Arrays.copyOfRange(encoded.array(), MessageLayout.bodyAt(encoded, 0), encoded.limit()));
+        }
+
+        private static Item of(byte[] body) {
+            String[] words = new String(body, StandardCharsets.UTF_8).split(" ", 3);
             return new Item(words[0], Integer.parseInt(words[1]));
         }
     }
@@ -61,13 +77,16 @@ public final class GroupHistory {
             List<Long> id = List.of(delivery.producerId(), delivery.messageSequence());
             List<Long> earlier = messageIds.putIfAbsent(item, id);
             if (earlier == null) {
-                int expected = processed.merge(item.group, 1, Integer::sum);
-                if (item.number != expected)
-                    throw new AssertionError(
-                            "lost or reordered: " + name + " got " + item + " before number " + expected);
+                processNext(item);
             } else if (!earlier.equals(id) || !delivery.redelivered() || acknowledged.contains(item)) {
                 throw new AssertionError("stored twice: " + name + " got " + item + " again");
             }
+        }
+
+        void processNext(Item item) {
+            int expected = processed.merge(item.group, 1, Integer::sum);
+            if (item.number != expected)
+                throw new AssertionError("lost or reordered: " + name + " got " + item + " before number " + expected);
         }
 
         public void acknowledged(Delivery delivery) {

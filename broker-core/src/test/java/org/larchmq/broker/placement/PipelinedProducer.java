@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -103,6 +104,8 @@ public final class PipelinedProducer extends RoutedClient {
     private void answered(Send send, ErrorCode code) {
         if (succeeded(code, ErrorCode.STALE_ROUTE)) {
             unconfirmed.remove(send);
+            PositionAnswer.At position = send.link.client.confirmedAt();
+            if (position != null) history.positions.record(position, send.item);
         } else {
             send.link = null;
             isRerouting = true;

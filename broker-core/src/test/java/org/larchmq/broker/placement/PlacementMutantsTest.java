@@ -19,7 +19,9 @@ class PlacementMutantsTest {
         LATE_SUBSCRIPTION(
                 "subscription.TopologyReconciler",
                 "if (wanted != null) topology",
-                "if (wanted != null && !ownership.routes().ruleFor(wanted.topic()).isChanging()) topology");
+                "if (wanted != null && !ownership.routes().ruleFor(wanted.topic()).isChanging()) topology"),
+        POSITIONS_REUSED("session.QueueMap", ".map(shard -> readers.contains(shard) ? shard : RETIRED)", ""),
+        POSITIONS_READ_WHILE_HELD("position.ReadStep", "holdsBack(view.topic(), view.group())", "equals(null)");
 
         private final String className;
         private final String original;
@@ -37,7 +39,8 @@ class PlacementMutantsTest {
     void simulationCatches(Mutant mutant, @TempDir Path directory) throws Exception {
         var mutation = new MutatedClasses.Mutation("broker-core", mutant.className, mutant.original, mutant.planted);
         Class<?> run = new MutatedClasses(mutation, directory).copyOf(PlacementRun.class);
-        assertThatThrownBy(() -> MutatedClasses.call(run, "check", 1L, 40L))
+        String check = mutant.name().startsWith("POSITIONS") ? "checkPositions" : "check";
+        assertThatThrownBy(() -> MutatedClasses.call(run, check, 1L, 40L))
                 .hasMessageContaining("lost or ")
                 .satisfies(caught -> System.out.println(mutant + ": " + caught.getMessage()));
     }

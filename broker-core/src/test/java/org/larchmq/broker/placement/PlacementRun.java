@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -42,10 +43,19 @@ public final class PlacementRun {
 
     /** Runs the standard workload for a range of seeds, and returns how many changes reached their switch. */
     static int check(long firstSeed, long seeds) {
+        return checkLoad(firstSeed, seeds, PlacementRun::withStandardLoad);
+    }
+
+    /** Like {@link #check}, for a topic that is read by position. */
+    static int checkPositions(long firstSeed, long seeds) {
+        return checkLoad(firstSeed, seeds, PlacementRun::withPositionLoad);
+    }
+
+    private static int checkLoad(long firstSeed, long seeds, UnaryOperator<PlacementRun> load) {
         int switched = 0;
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
             try {
-                switched += new PlacementRun(seed).withStandardLoad().run();
+                switched += load.apply(new PlacementRun(seed)).run();
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }
@@ -74,6 +84,16 @@ public final class PlacementRun {
         return this;
     }
 
+    /** A short retention lets partitions be pruned and recreated. */
+    private PlacementRun withPositionLoad() {
+        shards.set("topic://s.t.a", "rocketmq.queues", Integer.toString(1 + shards.random.nextInt(3)));
+        if (!shards.oneIn(3)) shards.set("topic://s.t.a", "retention.time", "1s");
+        clients.add(new OrderlyPuller(shards, history, "s.t.a"));
+        clients.add(new PipelinedProducer(shards, history, 1, TOPIC, "s.t.a").withUngrouped(true));
+        clients.add(new TwoPhaseProducer(shards, history, 2, TOPIC, "s.t.a"));
+        return this;
+    }
+
     /** Runs with faults, then without until everything is consumed. Returns how many changes reached their switch. */
     public int run() {
         shards.network.maxDelayMillis = shards.random.nextInt(20);
@@ -88,7 +108,7 @@ public final class PlacementRun {
         repair();
         shards.network.lossRate = 0;
         clients.forEach(client -> client.isFinishing = true);
-        for (int i = 0; i < 6_000 && !isSettled(); i++) step();
+        for (int i = 0; i < 15_000 && !isSettled(); i++) step();
         assertThat(history.outstanding())
                 .as("lost or stuck under %s", shards.routes())
                 .isEmpty();

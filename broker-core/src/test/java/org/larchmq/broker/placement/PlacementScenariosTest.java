@@ -77,14 +77,6 @@ class PlacementScenariosTest {
         return admin(admin -> admin.set(pattern, List.of(owners), By.KEY, false, false));
     }
 
-    private void set(String pattern, String setting, String value) {
-        shards.await(shards.broker("main")
-                .shard
-                .administrator()
-                .submit(admin -> admin.changes().set(pattern, setting, value)));
-        shards.advance(100);
-    }
-
     private int open(SimulatedClient client, DestinationKind kind, String name) {
         return (int) ask(then -> client.session.openRouted(
                         client.request(then),
@@ -166,7 +158,7 @@ class PlacementScenariosTest {
         place("q", "b", "c");
         SimulatedClient other = connect("b".equals(shards.routes().route("q").owner(Slots.of("k"))) ? "c" : "b");
         assertThat(send(other, open(other, QUEUE, "q"), new Draft().key("k"))).isEqualTo(ErrorCode.STALE_ROUTE);
-        set("queue://q", "ordering", "none");
+        shards.set("queue://q", "ordering", "none");
         assertThat(send(other, open(other, QUEUE, "q"), new Draft().key("k"))).isEqualTo(ErrorCode.OK);
         assertThat(place("q", "main").isDone()).isTrue();
     }
@@ -273,7 +265,7 @@ class PlacementScenariosTest {
 
     @Test
     void parkedGroupIsNamedAsTheCause() {
-        set("queue://q", DestinationSettings.ORDERING_EXHAUSTED.name(), "park");
+        shards.set("queue://q", DestinationSettings.ORDERING_EXHAUSTED.name(), "park");
         store("main", QUEUE, "q", new Draft().key("k"));
         failEveryAttempt("main", "q");
         assertThat(place("q", "b").details()).anyMatch(line -> line.contains("a message group is parked"));

@@ -38,6 +38,7 @@ public abstract class RoutedClient {
             this.position = broker.position();
             this.client = broker.connect("").opensItself();
             client.session.followRoutes();
+            client.session.client().wantPositions();
         }
 
         public boolean isLost() {

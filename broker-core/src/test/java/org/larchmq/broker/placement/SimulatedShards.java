@@ -102,6 +102,14 @@ public final class SimulatedShards {
                 .submit(administrator -> command.apply(administrator.placement()));
     }
 
+    public void set(String pattern, String setting, String value) {
+        await(broker(Routes.MAIN)
+                .shard
+                .administrator()
+                .submit(admin -> admin.changes().set(pattern, setting, value)));
+        advance(100);
+    }
+
     /** Lets time pass until the result is there. */
     public <T> T await(CompletableFuture<T> result) {
         for (int i = 0; i < 6_000 && !result.isDone(); i++) advance(10);

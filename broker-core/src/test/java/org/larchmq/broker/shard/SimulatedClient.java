@@ -26,6 +26,7 @@ import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.Messages;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.session.SessionOutput;
@@ -96,6 +97,8 @@ public final class SimulatedClient implements SessionOutput {
 
     public final List<String> events = new ArrayList<>();
     public final List<String> sendFailures = new ArrayList<>();
+    private final Map<Long, PositionAnswer.At> positions = new HashMap<>();
+    private PositionAnswer.At confirmedAt;
     private boolean touched;
     private boolean opensItself;
     private boolean gone;
@@ -729,7 +732,18 @@ public final class SimulatedClient implements SessionOutput {
         collect(() -> events.add("recall " + consumerId));
     }
 
+    @Override
+    public void positioned(long key, PositionAnswer.At position) {
+        positions.put(key, position);
+    }
+
+    /** Within the callback of a send: the position that the broker has reported for it, or null. */
+    public PositionAnswer.At confirmedAt() {
+        return confirmedAt;
+    }
+
     private void answered(long sendSequence, ErrorCode code) {
+        confirmedAt = positions.remove(sendSequence);
         Consumer<ErrorCode> then = sends.remove(sendSequence);
         if (then != null) then.accept(code);
     }

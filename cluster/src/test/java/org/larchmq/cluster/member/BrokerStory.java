@@ -29,7 +29,11 @@ final class BrokerStory {
     }
 
     BrokerStory(int brokers, Flush flush) {
-        cluster = new BrokerCluster(brokers, new Random(42), 8, flush, () -> flush);
+        this(brokers, flush, 42);
+    }
+
+    BrokerStory(int brokers, Flush flush, long seed) {
+        cluster = new BrokerCluster(brokers, new Random(seed), 8, flush, () -> flush);
         connect();
     }
 
