@@ -274,6 +274,7 @@ paths:
           - placement
           - transactions
           - configuration
+          - groups
   /api/v1/history:
     get:
       operationId: history
@@ -3115,6 +3116,144 @@ paths:
                   description: Only on this shard.
                   type: string
                   maxLength: 32
+  /api/v1/migration/show:
+    get:
+      operationId: migration.show
+      summary: Show how far a topic has been copied from RocketMQ.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Migration'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer, or browse on the topic.
+      x-effect: reads
+      parameters:
+      - name: topic
+        in: query
+        required: true
+        schema:
+          description: The topic's name in RocketMQ.
+          type: string
+          maxLength: 8192
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
+  /api/v1/migration/store:
+    post:
+      operationId: migration.store
+      summary: Store messages at their RocketMQ offsets; used by import.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - topic
+              properties:
+                topic:
+                  description: The topic's name in RocketMQ.
+                  type: string
+                  maxLength: 8192
+                steps:
+                  description: Up to 500 JSON Lines with 'source', 'queue', the offsets 'from' and 'next', and the 'message' before
+                    'next'.
+                  type: string
+                  maxLength: 1048576
+                upload:
+                  description: A unique name for a large body, which is sent in parts before its line.
+                  type: string
+                  maxLength: 100
+  /api/v1/migration/commit:
+    post:
+      operationId: migration.commit
+      summary: Give a group its RocketMQ offsets; used by import.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - topic
+              - group
+              properties:
+                topic:
+                  description: The topic's name in RocketMQ.
+                  type: string
+                  maxLength: 8192
+                group:
+                  description: The consumer group.
+                  type: string
+                  maxLength: 8192
+                offsets:
+                  description: Its offset in each queue; -1 for none.
+                  type: array
+                  maxItems: 250
+                  items:
+                    type: string
+  /api/v1/migration/renumber:
+    post:
+      operationId: migration.renumber
+      summary: Start an unused topic at RocketMQ offsets that no other broker has used; used by import.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - topic
+              properties:
+                topic:
+                  description: The topic's name in RocketMQ.
+                  type: string
+                  maxLength: 8192
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/destination/ids:
     get:
       operationId: destination.ids
@@ -4392,6 +4531,7 @@ components:
       - oldestSeconds
       - heldOrBlockedKeys
       - keyWarning
+      - staleGroup
       properties:
         queues:
           type: integer
@@ -4414,6 +4554,8 @@ components:
           type: integer
           format: int64
         keyWarning:
+          type: string
+        staleGroup:
           type: string
     BodyPart:
       type: object
@@ -4484,6 +4626,7 @@ components:
           - placement
           - transactions
           - configuration
+          - groups
         status:
           type: string
           enum:
@@ -4644,6 +4787,57 @@ components:
           type: array
           items:
             type: string
+    CopiedGroup:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - imported
+      - offsets
+      - backlog
+      properties:
+        name:
+          type: string
+        imported:
+          type: array
+          items:
+            type: integer
+            format: int64
+        offsets:
+          type: array
+          items:
+            type: integer
+            format: int64
+        backlog:
+          type: integer
+          format: int64
+    CopyCursor:
+      type: object
+      additionalProperties: false
+      required:
+      - source
+      - queue
+      - next
+      - appendedFrom
+      - copied
+      - lastMillis
+      properties:
+        source:
+          type: string
+        queue:
+          type: integer
+        next:
+          type: integer
+          format: int64
+        appendedFrom:
+          type: integer
+          format: int64
+        copied:
+          type: integer
+          format: int64
+        lastMillis:
+          type: integer
+          format: int64
     Counts:
       type: object
       additionalProperties: false
@@ -5264,6 +5458,42 @@ components:
           contentEncoding: base64
         cut:
           type: boolean
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+    Migration:
+      type: object
+      additionalProperties: false
+      required:
+      - obstacle
+      - hasOffsets
+      - retained
+      - cursors
+      - groups
+      - brokers
+      properties:
+        obstacle:
+          type: string
+        hasOffsets:
+          type: boolean
+        retained:
+          type: integer
+          format: int64
+        cursors:
+          type: array
+          items:
+            $ref: '#/components/schemas/CopyCursor'
+        groups:
+          type: array
+          items:
+            $ref: '#/components/schemas/CopiedGroup'
+        brokers:
+          type: array
+          items:
+            type: string
         shard:
           type: string
         shards:

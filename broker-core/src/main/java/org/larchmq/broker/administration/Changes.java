@@ -3,6 +3,7 @@ package org.larchmq.broker.administration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -13,6 +14,7 @@ import org.larchmq.broker.delivery.KeyAdministration;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.migration.QueueCopier;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
@@ -24,7 +26,10 @@ import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.broker.session.Migration;
+import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views;
@@ -34,6 +39,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.topology.TopicQueues;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -55,6 +61,7 @@ public final class Changes {
     private final KeyAdministration keys;
     private final BrokerDoor door;
     private final MessageImporter importer;
+    private final QueueCopier copier;
 
     Changes(Rooms rooms, Sessions sessions, Dispatcher dispatcher, KeyAdministration keys, BrokerDoor door) {
         this.rooms = rooms;
@@ -67,6 +74,8 @@ public final class Changes {
         this.door = door;
         this.importer = new MessageImporter(
                 rooms.sends(), rooms.topology().destinations(), rooms.guard().backlogs(), ownership);
+        this.copier = new QueueCopier(
+                rooms.shard(), rooms.settings().policy(), rooms.topology(), rooms.positions().assigner(), importer);
     }
 
     /** Creates a destination; false when it exists already. */
@@ -210,6 +219,44 @@ public final class Changes {
     public CompletableFuture<ImportedMessage.Result> importMessages(
             List<ImportedMessage> messages, String uploadId, boolean dryRun) {
         return committed(() -> importer.store(new Errand().client(), messages, uploadId, dryRun));
+    }
+
+    /** See {@link QueueCopier#describe}. */
+    public Migration.MigrationView migration(String topic) {
+        return copier.describe(topic);
+    }
+
+    /** See {@link QueueCopier#copy}. */
+    public CompletableFuture<Answer> copyQueues(String topic, List<Migration.CopyStep> steps, String uploadId) {
+        return done(() -> copier.copy(new Errand().client(), topic, steps, uploadId));
+    }
+
+    /** Creates a migrated group if it is missing, and commits; see {@link QueueCopier#planCommits}. */
+    public CompletableFuture<Answer> copyOffsets(String topic, String group, List<Long> offsets) {
+        List<PositionRequest> requests = copier.planCommits(topic, group, offsets);
+        Executor nextCycle = cycle::later;
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        if (state.findSubscription(true, "", group) == null) {
+            var source = new ConsumerRequest.Source(DestinationKind.TOPIC, topic, "");
+            done = subscribe("", source, ConsumerRequest.Terms.ofGroup(group, GroupStart.POSITIONS), false);
+        }
+        for (PositionRequest request : requests) done = done.thenComposeAsync(last -> positions(request), nextCycle);
+        return done.thenComposeAsync(last -> done(() -> copier.committed(topic, group, offsets)), nextCycle);
+    }
+
+    private CompletableFuture<Answer> positions(PositionRequest request) {
+        return errand(errand -> {
+            BrokerSession session = door.open(Errand.login(), errand);
+            var unused = errand.answer().whenCompleteAsync((answer, failure) -> session.ended(), cycle::later);
+            session.followRoutes();
+            session.positions(REQUEST, request);
+        });
+    }
+
+    /** See {@link TopicQueues#renumber}. */
+    public CompletableFuture<Boolean> renumber(String topic) {
+        return committed(() -> TopicQueues.renumber(
+                rooms.shard().journal(), Listings.find(state, true, topic), rooms.shard().clock().currentTimeMillis()));
     }
 
     /** See {@link MessageImporter#importIds}. */

@@ -75,7 +75,8 @@ final class ImportedHolders {
                     "there is no durable " + source + "; create it with \"larchmq subscription create '"
                             + source.address()
                             + "' '" + source.subscription() + (client.isEmpty() ? "" : "' --client '" + client)
-                            + "'\" and the --selector of its consumers, or use 'larchmq export --complete'");
+                            + (source.subscription().endsWith("@" + source.name()) ? "' --kind group" : "'")
+                            + "\" and the --selector of its consumers, or use 'larchmq export --complete'");
         }
     }
 
@@ -126,12 +127,24 @@ final class ImportedHolders {
             append(
                     holder,
                     message,
-                    new MessageStored().set(holder.id(), 0, queueOffset, !content.isPersistent(), null, content));
+                    new MessageStored().set(holder.id(), 0, queueOffset, isVolatile(holder, content), null, content));
         }
         for (Subscription each : holder.subscriptions()) {
             if (!pending.contains(each)) settle(each, priority, queueOffset);
         }
         releaseUnlessRetained(holder, message, queueOffset);
+    }
+
+    /** Stores a message with its store time, for a queue or all subscriptions of a topic and of its patterns. */
+    void publish(Destination target, ImportedMessage message, MessageRef content) {
+        long queueOffset = state.nextQueueOffset(target.id(), content.priority());
+        MessageStored entry =
+                new MessageStored().set(target.id(), 0, queueOffset, isVolatile(target, content), null, content);
+        append(target, message, entry.withFanOut(state.patterns().fanOut(target, content.priority())));
+    }
+
+    private static boolean isVolatile(Destination holder, MessageRef content) {
+        return !content.isPersistent() && !holder.logsAllMessages();
     }
 
     /** Stores a message with its trail, for a queue or all subscriptions of a topic. */

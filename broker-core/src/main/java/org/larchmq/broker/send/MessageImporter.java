@@ -23,6 +23,7 @@ import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.Destinations;
+import org.larchmq.broker.topology.TopicQueues;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
@@ -152,9 +153,16 @@ public final class MessageImporter {
                 pending.forEach(subscription -> backlogs.requireCapacity(subscription, content));
                 admit(backlogs.of(topic), client, content);
             });
+            recipients.forEach(this::renumberForGroups);
             recipients.forEach((topic, pending) -> holders.storeFor(pending, topic, message, content));
         }
         return true;
+    }
+
+    /** A file without definitions has only its subscriptions to show that RocketMQ clients may hold offsets of its broker. */
+    private void renumberForGroups(Destination topic, Set<Subscription> pending) {
+        if (pending.stream().anyMatch(each -> each.terms().name().endsWith("@" + topic.name())))
+            TopicQueues.renumber(shard.journal(), topic, shard.clock().currentTimeMillis());
     }
 
     /** A pattern exists only through its subscriptions. */
@@ -184,8 +192,8 @@ public final class MessageImporter {
                 : sends.admission.admitCopy(target, content, isScheduled);
         if (refused != null) throw new ProtocolException(refused.code(), refused.why());
         boolean hasHistory = message.storedAtMillis() != 0 || message.retainedSinceMillis() != 0;
-        if (hasHistory && !isScheduled && !target.isTopic()) {
-            holders.storeFor(Set.copyOf(target.subscriptions()), target, message, content);
+        if (hasHistory && !isScheduled) {
+            holders.publish(target, message, content);
             return true;
         }
         if (isScheduled) makeIdUnique(content);

@@ -16,6 +16,9 @@ public final class TopicQueues {
     /** Above the numbers that clients were given as offsets before feature level 3, which they may still hold. */
     private static final long FIRST_OFFSET_AFTER_UPGRADE = 1L << 36;
 
+    /** More than one queue sustains, and small enough for the 49 bits in which a consumer quotes an offset. */
+    private static final long OFFSETS_PER_MILLI = 128;
+
     private TopicQueues() {}
 
     /** Starts a topic's positions if the feature level allows it. Call it before the topic's first group or default retention. */
@@ -23,6 +26,25 @@ public final class TopicQueues {
         if (topic.positions() != null || !journal.supports(FeatureLevel.V3)) return;
         if (topic.kind() != DestinationKind.TOPIC || topic.isPattern()) return;
         journal.append(new PositionEntry.PositionsStarted(topic.id(), hasRocketMqClients(topic) ? FIRST_OFFSET_AFTER_UPGRADE : 0));
+    }
+
+    /**
+     * Prepares an unused topic for another broker's export, whose messages get other offsets here. These start above all offsets of
+     * that broker, so that one which a client has stored names no other message. Returns whether anything has changed.
+     */
+    public static boolean renumber(Journal journal, Destination topic, long nowMillis) {
+        if (!journal.supports(FeatureLevel.V3) || topic.kind() != DestinationKind.TOPIC || topic.isPattern())
+            return false;
+        boolean isDone = topic.positions() != null && topic.positions().firstOffset() > FIRST_OFFSET_AFTER_UPGRADE;
+        if (isDone || !isUnused(topic)) return false;
+        journal.append(new PositionEntry.PositionsStarted(topic.id(), nowMillis * OFFSETS_PER_MILLI));
+        return true;
+    }
+
+    /** Whether a topic has never logged a message, or skipped an offset. */
+    public static boolean isUnused(Destination topic) {
+        return topic.lanes().stream().allMatch(lane -> lane.logged().endOffset() == 0)
+                && (topic.positions() == null || topic.positions().usedQueues() == 0);
     }
 
     public static boolean hasRocketMqClients(Destination topic) {

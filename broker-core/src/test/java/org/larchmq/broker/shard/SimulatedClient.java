@@ -605,7 +605,7 @@ public final class SimulatedClient implements SessionOutput {
     }
 
     /** The same message with a string property. */
-    public static byte[] with(String name, String value, byte[] message) {
+    public static byte[] with(String name, Object value, byte[] message) {
         ByteBuffer before = ByteBuffer.wrap(message);
         int propertiesAt = MessageLayout.propertiesAt(before, 0);
         int bodyAt = MessageLayout.bodyAt(before, 0);

@@ -33,6 +33,7 @@ final class Commands {
             "schedule",
             "transactions",
             "keys",
+            "migration",
             "send",
             "receive",
             "export",
@@ -75,6 +76,7 @@ final class Commands {
             Map.entry(
                     "transactions",
                     "List, commit and roll back prepared XA branches and transactional (half) messages."),
+            Map.entry("migration", "Inspect what 'import --from-rocketmq' has copied."),
             Map.entry("keys", "List and unblock message groups (JMSXGroupID)."),
             Map.entry("logs", "Change the broker's log level."),
             Map.entry("shard", "List, drain, remove and replace the shards of a cluster."),

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Store the messages and definitions of a JSON Lines file, in order, creating missing destinations.",
+            "Store the messages and definitions of a JSON Lines file, or copy a running RocketMQ.",
             "Every line is checked before anything is imported. With a context, this needs the role operator."
         },
         mixinStandardHelpOptions = true)
@@ -42,8 +42,14 @@ final class ImportCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "FILE", description = "The file, or - for standard input. It may be compressed with gzip.")
-    private Path file;
+    @Mixin
+    private RocketMqImportOptions rocketMq;
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "The file, or - for standard input. It may be compressed with gzip.")
+    private @Nullable Path input;
 
     @Option(
             names = "--to",
@@ -57,11 +63,22 @@ final class ImportCommand implements Callable<Integer> {
             description = "Skip the lines before this one, to resume an import.")
     private String firstLine = "1";
 
-    @Option(names = "--dry-run", description = "Only check the file, and whether it fits the broker's limits.")
+    @Option(names = "--dry-run", description = "Only check the file against the broker's limits, or compare with RocketMQ.")
     private boolean dryRun;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+        String nameServer = rocketMq.nameServer().orElse(null);
+        if (nameServer == null && input != null) return importFile(input);
+        if (nameServer == null || input != null)
+            throw new CommandException(ExitCodes.USAGE, "give either a FILE or --from-rocketmq");
+        if (destination != null || !firstLine.equals("1"))
+            throw new CommandException(ExitCodes.USAGE, "--to and --from-line apply only to a FILE");
+        return new RocketMqImportRunner(nameServer, rocketMq, dryRun, spec.commandLine().getErr())
+                .run(broker.client(), output, spec.commandLine().getOut());
+    }
+
+    private int importFile(Path file) throws IOException {
         Address target = destination == null ? null : Address.parse(destination);
         long from = Numbers.atLeastOne("--from-line", firstLine);
         AdminClient client = broker.client();

@@ -68,7 +68,7 @@ public final class LineFields {
         return typed(name, Boolean.class, "true or false");
     }
 
-    Optional<Map<String, Object>> object(String name) {
+    public Optional<Map<String, Object>> object(String name) {
         return typed(name, Map.class, "an object").map(Json::object);
     }
 

@@ -17,6 +17,7 @@ public final class Operations {
                     ClientOperations.all(),
                     PendingOperations.all(),
                     TransferOperations.all(),
+                    MigrationOperations.all(),
                     DeduplicationOperations.all(),
                     ClusterOperations.all(),
                     ShardOperations.all(),

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.query.MessageListing;
@@ -180,14 +182,18 @@ public final class TransferOperations {
     }
 
     static List<ImportedMessage> parse(String text, boolean isBodyUploaded) {
+        return parseLines(text, line -> LineParser.parse(line, isBodyUploaded));
+    }
+
+    static <T> List<T> parseLines(String text, Function<Map<String, Object>, T> parser) {
         List<String> lines = text.lines().limit(MAX_IMPORT_LINES + 1).toList();
         if (lines.size() > MAX_IMPORT_LINES)
             throw AdminError.TOO_LARGE.because("a batch has at most " + MAX_IMPORT_LINES + " lines", "split it");
-        List<ImportedMessage> messages = new ArrayList<>();
+        List<T> messages = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).isBlank()) continue;
             try {
-                messages.add(LineParser.parse(LineParser.readObject(lines.get(i).getBytes(UTF_8)), isBodyUploaded));
+                messages.add(parser.apply(LineParser.readObject(lines.get(i).getBytes(UTF_8))));
             } catch (IllegalArgumentException e) {
                 throw AdminError.BAD_REQUEST.because(
                         "line " + (i + 1) + ": " + e.getMessage(), "correct it; nothing of this batch was imported");

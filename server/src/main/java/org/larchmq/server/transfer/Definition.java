@@ -31,21 +31,28 @@ sealed interface Definition {
         };
     }
 
-    /** @param isWildcard whether it is a pattern that retains messages without a subscription */
-    record Destination(Address address, boolean isWildcard) implements Definition {
+    /**
+     * @param isWildcard whether it is a pattern that retains messages without a subscription
+     * @param hasOffsets whether RocketMQ clients may have stored offsets of the exported topic
+     */
+    record Destination(Address address, boolean isWildcard, boolean hasOffsets) implements Definition {
         private static Destination parse(Map<String, Object> line) {
-            var fields = new LineFields(line, List.of(FIELD, "destination", "wildcard"));
+            var fields = new LineFields(line, List.of(FIELD, "destination", "wildcard", "rocketmq"));
             Address address = fields.address("destination");
             boolean isWildcard = fields.flag("wildcard").orElse(false);
             if (isWildcard && !(address.isTopic() && Wildcards.isPattern(address.name())))
                 throw new IllegalArgumentException("'wildcard' needs a topic pattern, such as topic://prices.>");
-            return new Destination(address, isWildcard);
+            boolean hasOffsets = fields.flag("rocketmq").orElse(false);
+            if (hasOffsets && (isWildcard || !address.isTopic()))
+                throw new IllegalArgumentException("'rocketmq' needs a topic");
+            return new Destination(address, isWildcard, hasOffsets);
         }
 
         @Override
         public Map<String, Object> toLine() {
             var line = Json.of(FIELD, "destination", "destination", address.toString());
             if (isWildcard) line.put("wildcard", true);
+            if (hasOffsets) line.put("rocketmq", true);
             return line;
         }
     }

@@ -14,8 +14,11 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.message.Wildcards;
+import org.larchmq.routing.Routes;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.operation.DeduplicationOperations;
 import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
@@ -47,7 +50,7 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
             List<Map<String, Object>> subscriptions = PageCursor.durableSubscriptions(client, address);
             // a pattern comes with its subscriptions, but its retention outlives them
             if (!isPattern(address) || (subscriptions.isEmpty() && withRetention.contains(address)))
-                before.add(new Definition.Destination(address, isPattern(address)));
+                before.add(new Definition.Destination(address, isPattern(address), hasOffsets(client, address)));
             for (Map<String, Object> row : subscriptions) before.add(subscription(address, row));
         }
         return new DefinitionExport(before, after);
@@ -81,6 +84,21 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
                     new Definition.Ids(address, total, from, Base64.getEncoder().encodeToString(part)));
         }
         return parts;
+    }
+
+    private static boolean hasOffsets(AdminClient client, Address address) throws IOException {
+        if (!address.isTopic() || isPattern(address)) return false;
+        List<?> shards = PageCursor.shards(client, address);
+        for (Object shard : shards.isEmpty() ? List.of(Routes.MAIN) : shards) {
+            try {
+                var view = client.call("migration show", Map.of("topic", address, ShardFields.SHARD, shard));
+                if (isSet(view, "hasOffsets")) return true;
+            } catch (AdminException e) {
+                // release 0.3 lacks the operation, and its offsets are not valid beyond a connection
+                if (e.error() != AdminError.NOT_FOUND && e.error() != AdminError.BAD_REQUEST) throw e;
+            }
+        }
+        return false;
     }
 
     static List<Setting> runTimeSettings(AdminClient client) throws IOException {

@@ -65,7 +65,15 @@ final class DefinitionImport {
         else if (definition instanceof Subscription subscription) subscribe(subscription);
         else if (definition instanceof Definition.Destination named && named.isWildcard())
             createPattern(named.address());
+        else if (definition instanceof Definition.Destination named && named.hasOffsets()) renumber(named.address());
         else create(((Definition.Destination) definition).address());
+    }
+
+    private void renumber(Address topic) throws IOException {
+        create(topic);
+        if (!isDryRun) client.call("migration renumber", Map.of("topic", topic.name()));
+        warnings.accept("RocketMQ offsets change in an import. Groups keep their backlogs, but a client that stores its"
+                + " own offsets starts anew; 'larchmq backup' keeps the offsets");
     }
 
     private void remember(Definition.Ids ids) throws IOException {

@@ -20,7 +20,6 @@ import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
-import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.transfer.MergedSources.Copy;
 import org.larchmq.server.transfer.MessageCursor.Item;
@@ -113,7 +112,7 @@ public final class Exporter {
     /** Deduplication IDs are read before their messages and written after them: an ID without its message would drop a resend. */
     private void exportCompletely(Address address, @Nullable Object retainedSince) throws IOException {
         List<Definition> ids = selectsAll() && !isOfRelease03 && !DefinitionExport.isPattern(address)
-                ? DefinitionExport.deduplicationIds(client, address, shards(address))
+                ? DefinitionExport.deduplicationIds(client, address, PageCursor.shards(client, address))
                 : List.of();
         exportDestination(address, true, retainedSince);
         write(ids);
@@ -175,7 +174,7 @@ public final class Exporter {
                 .map(source -> new MessageCursor(client, source, selection, true, skipped)
                         .withPagesOf(Math.max(1, BUFFERED_MESSAGES / sources.size())))
                 .toList();
-        MergedSources merged = new MergedSources(cursors, sources.size() > 1 ? shards(address) : List.of());
+        MergedSources merged = new MergedSources(cursors, sources.size() > 1 ? PageCursor.shards(client, address) : List.of());
         for (List<Copy> copies = merged.next(); !copies.isEmpty(); copies = merged.next()) {
             Item message = null;
             List<Map<String, Object>> backlogs = new ArrayList<>();
@@ -200,14 +199,6 @@ public final class Exporter {
             for (Map<String, Object> backlog : backlogs) Json.writeLine(line(backlog, state, message), out);
             messages += backlogs.size();
         }
-    }
-
-    private List<?> shards(Address address) throws IOException {
-        Object partitions =
-                client.call("destination show", Map.of("destination", address)).getOrDefault("partitions", List.of());
-        return Json.objects(partitions).stream()
-                .map(each -> String.valueOf(each.get(ShardFields.SHARD)))
-                .toList();
     }
 
     private void write(Map<String, Object> source, OutputStream to) throws IOException {

@@ -63,6 +63,15 @@ public final class PageCursor {
         return List.copyOf(sorted.values());
     }
 
+    /** The shards that have a partition of a destination; empty if the cluster has one shard. */
+    static List<?> shards(AdminClient client, Address address) throws IOException {
+        Object partitions =
+                client.call("destination show", Map.of("destination", address)).getOrDefault("partitions", List.of());
+        return Json.objects(partitions).stream()
+                .map(each -> String.valueOf(each.get(ShardFields.SHARD)))
+                .toList();
+    }
+
     /** The effective settings of a destination, which need not exist. */
     static Map<String, String> settings(AdminClient client, Address address) throws IOException {
         Map<String, String> values = new HashMap<>();

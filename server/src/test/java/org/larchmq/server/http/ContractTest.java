@@ -189,6 +189,15 @@ class ContractTest {
         assertThat(ok("destination/remember", "destination", "imported", "total", 1, "base64", hash))
                 .containsEntry("count", 1L);
         assertThat(ok("destination/ids", "destination", "imported")).containsEntry("base64", hash);
+
+        String step = Json.text(Json.of("source", "a/moved/0", "from", 0, "next", 7));
+        ok("migration/store", "topic", "moved", "steps", step);
+        ok("migration/commit", "topic", "moved", "group", "billing", "offsets", List.of("7"));
+        assertThat(ok("migration/show", "topic", "moved")).containsEntry("brokers", List.of("a"));
+        assertThat(ok("migration/renumber", "topic", "moved"))
+                .containsEntry("summary", "topic://moved keeps its offsets");
+        ok("subscription/delete", "name", "billing@moved");
+        ok("destination/delete", "destination", "topic://moved");
     }
 
     private void destinations() {

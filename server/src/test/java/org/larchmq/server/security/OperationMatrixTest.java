@@ -49,6 +49,8 @@ class OperationMatrixTest {
             operator | send         | message send
             operator | browse       | message scan, message read, schedule show, schedule part, destination ids
             operator |              | message import, subscription create, destination remember
+            viewer   | browse       | migration show
+            operator |              | migration store, migration commit, migration renumber
             operator | consume      | message delete
             operator | consume,send | message move
             operator | browse,send  | message copy

@@ -55,7 +55,7 @@ public final class RequestAuthenticator {
                 && user.accessKeys().contains(known.key)
                 && isSigned.test(known.mac)) return known.caller;
         AccessKey key = user.findAccessKey(accessKey).orElseThrow();
-        Mac mac = macOf(key);
+        Mac mac = macOf(key.secret());
         Caller caller = logIn(user.name(), isSigned.test(mac), "access key " + key.id());
         verified.put(accessKey, new Verified(key, mac, caller));
         return caller;
@@ -87,10 +87,11 @@ public final class RequestAuthenticator {
         return accepted.get(0);
     }
 
-    private static Mac macOf(AccessKey key) {
+    /** Returns the HMAC with which requests are signed. */
+    public static Mac macOf(String secret) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key.secret().getBytes(UTF_8), ALGORITHM));
+            mac.init(new SecretKeySpec(secret.getBytes(UTF_8), ALGORITHM));
             return mac;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("the JDK lacks " + ALGORITHM, e);

@@ -30,10 +30,22 @@ public record Json(Map<String, Object> fields) {
                     .maxNameLength(1024)
                     .build())
             .build();
+    private static final JsonFactory RESPONSES = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
+            .build();
 
     /** @throws ProtocolException unless the bytes are a JSON object within the limits */
     public static Json parse(ByteBuffer bytes) {
-        try (JsonParser in = FACTORY.createParser(
+        return parse(FACTORY, bytes);
+    }
+
+    /** Like {@link #parse(ByteBuffer)}, for RocketMQ's own tables, which can be large and have unquoted numbers as names. */
+    public static Json parseResponse(ByteBuffer bytes) {
+        return parse(RESPONSES, bytes);
+    }
+
+    private static Json parse(JsonFactory factory, ByteBuffer bytes) {
+        try (JsonParser in = factory.createParser(
                 ObjectReadContext.empty(), bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining())) {
             if (in.nextToken() != JsonToken.START_OBJECT) throw ProtocolException.malformed("expected a JSON object");
             return readObject(in);

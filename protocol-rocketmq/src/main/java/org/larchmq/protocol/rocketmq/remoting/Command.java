@@ -36,6 +36,7 @@ record Command(
     private static final int JSON = 0, BINARY = 1;
     private static final int MAX_HEADER_BYTES = 256 << 10;
     private static final int MAX_FIELDS = 256;
+    private static final int REMARK_AT = 13;
     /** The ordinal of RocketMQ 4.9.0. Clients use SQL92 filters only with a recent enough broker. */
     private static final int VERSION = 393;
     /** By their number in a binary header. */
@@ -152,14 +153,24 @@ record Command(
         out.writeInt(bytes.length).writeBytes(bytes);
     }
 
-    /** The signature covers the values of the other fields, sorted by name, and the body. */
+    /** Returns the remark of a frame that {@link #decode} has accepted. Only responses have one. */
+    static String remark(ByteBuffer frame) {
+        ByteBuffer header = frame.slice(Long.BYTES, frame.getInt(Integer.BYTES) & 0xFFFFFF);
+        if (frame.get(Integer.BYTES) == JSON) return Json.parse(header).text("remark");
+        return new ByteReader().reset(header, REMARK_AT, header.limit()).getString();
+    }
+
     boolean isSignedWith(Mac mac) {
+        return MessageDigest.isEqual(
+                signature(mac, fields, body), fields.text("Signature").getBytes(UTF_8));
+    }
+
+    /** The signature covers the values of the other fields, sorted by name, and the body. */
+    static byte[] signature(Mac mac, Json fields, ByteBuffer body) {
         for (String name : new TreeMap<>(fields.fields()).keySet()) {
             if (!name.equals("Signature")) mac.update(fields.text(name).getBytes(UTF_8));
         }
         mac.update(body.duplicate());
-        return MessageDigest.isEqual(
-                Base64.getEncoder().encode(mac.doFinal()),
-                fields.text("Signature").getBytes(UTF_8));
+        return Base64.getEncoder().encode(mac.doFinal());
     }
 }

@@ -29,8 +29,8 @@ import org.larchmq.protocol.rocketmq.message.SystemProperties;
  */
 @NullMarked
 final class RemotingMessages {
-    private static final int MAGIC = 0xDAA320A7, MAGIC_LONG_TOPIC = 0xDAA320AB;
-    private static final int BORN_HOST_V6 = 0x10, STORE_HOST_V6 = 0x20;
+    static final int MAGIC = 0xDAA320A7, MAGIC_LONG_TOPIC = 0xDAA320AB;
+    static final int BORN_HOST_V6 = 0x10, STORE_HOST_V6 = 0x20;
     private static final int IPV4_BYTES = 4, IPV6_BYTES = 16;
     private static final int MAX_FIXED_BYTES = 116;
     private static final char END_OF_NAME = 1, END_OF_VALUE = 2;

@@ -117,7 +117,10 @@ record SendRequest(Command command) {
     }
 
     private BodyEncoding encoding() {
-        int flags = (int) number("sysFlag", "f");
+        return encoding((int) number("sysFlag", "f"));
+    }
+
+    static BodyEncoding encoding(int flags) {
         if ((flags & COMPRESSED) == 0) return BodyEncoding.IDENTITY;
         return switch ((flags >> 8) & 7) {
             case 0, 3 -> BodyEncoding.ZLIB;
