@@ -45,7 +45,15 @@ def build() -> None:
         built.touch()
     for name, main_class in MAIN_CLASSES.items():
         compile_java(HERE / name / "target/dependency", HERE / name / "target/classes", SOURCES / f"{main_class}.java", SOURCES / "Scenarios.java")
+    for name in "remoting4", "remoting5":
+        compile_java(HERE / name / "target/dependency", HERE / name / "target/classes", SOURCES / "MqAdminCheck.java")
     compile_java(HOME / "client", harness.BUILD, ROOT / ".ci/amqp/DrainQueue.java")
+
+
+def check_mqadmin(client: str, address: str) -> None:
+    """Runs mqadmin's everyday commands against a name server without TLS."""
+    run(*java(HERE / client, "MqAdminCheck"), env=os.environ | {"NAMESRV_ADDR": address})
+    print("ok: mqadmin of", client, flush=True)
 
 
 def protocol(client: str) -> str:

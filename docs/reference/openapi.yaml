@@ -2088,6 +2088,23 @@ paths:
           description: Only those of this topic, written as topic://NAME.
           type: string
           maxLength: 8192
+      - name: search
+        in: query
+        required: false
+        schema:
+          description: Only names that contain this text.
+          type: string
+          maxLength: 8192
+      - name: sort
+        in: query
+        required: false
+        schema:
+          description: Sort order.
+          type: string
+          enum:
+          - lag
+          - topic
+          default: lag
       - name: after
         in: query
         required: false
@@ -5176,6 +5193,11 @@ components:
           type: integer
         message:
           $ref: '#/components/schemas/Message'
+        queueId:
+          type: integer
+        queueOffset:
+          type: integer
+          format: int64
         shard:
           type: string
         shards:
@@ -6095,6 +6117,7 @@ components:
       - noLocal
       - consumerGroup
       - wildcard
+      - consumedPerSecond
       properties:
         destination:
           type: string
@@ -6125,6 +6148,8 @@ components:
           type: boolean
         wildcard:
           type: boolean
+        consumedPerSecond:
+          type: number
         shard:
           type: string
         shards:

@@ -86,8 +86,8 @@ rocketmq:
   ## container's port mapping or a load balancer. auto: the local address of the client's connection.
   # advertise: auto
 
-  ## Queues per topic for RocketMQ remoting clients, 1 to 64: the parallelism of an orderly consumer
-  ## group.
+  ## Queues of a topic for RocketMQ remoting clients, 1 to 64: the most consumers that a group can
+  ## keep busy. After it is lowered, the other queues can still be read.
   # queues: 8
 
   ## Largest body or batch from a RocketMQ client, uncompressed; at most 15MiB.

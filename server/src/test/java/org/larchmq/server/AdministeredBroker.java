@@ -75,6 +75,7 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
         settings = read.get().brokerSettings(data, security);
         protocolPorts = read.get().protocolPorts();
         administration = new Administration(settings, read.get(), read, owner);
+        administration.serve(protocolPorts);
     }
 
     /** Starts the only voter of a new cluster, so that no other broker can be elected. */
@@ -83,8 +84,8 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
     }
 
     /** Starts a broker that follows this one and never votes. */
-    public AdministeredBroker follower(Path itsData) throws Exception {
-        return member(itsData, List.of(broker.clusterAddress()));
+    public AdministeredBroker follower(Path itsData, String... sets) throws Exception {
+        return member(itsData, List.of(broker.clusterAddress()), sets);
     }
 
     private static AdministeredBroker member(Path data, List<String> seeds, String... sets) throws Exception {

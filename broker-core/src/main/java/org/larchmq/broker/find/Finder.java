@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.ownership.QueueIds;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.Found;
@@ -30,10 +31,17 @@ public final class Finder {
     private final DestinationPolicy policy;
     private final Indexer indexer;
     private final TracePublisher traces;
+    private final QueueIds queueIds;
     private int running;
 
     public Finder(
-            Foundation shard, Dispatcher dispatcher, DestinationPolicy policy, Indexer indexer, TracePublisher traces) {
+            Foundation shard,
+            Dispatcher dispatcher,
+            DestinationPolicy policy,
+            Indexer indexer,
+            TracePublisher traces,
+            QueueIds queueIds) {
+        this.queueIds = queueIds;
         this.shard = shard;
         this.dispatcher = dispatcher;
         this.policy = policy;
@@ -48,7 +56,7 @@ public final class Finder {
      * @throws ProtocolException LIMIT_REACHED if too many searches are running
      */
     public CompletableFuture<Page<Found>> find(FindQuery query, int bodyBytes) {
-        var collector = new MessageCollector(shard, dispatcher, query, bodyBytes);
+        var collector = new MessageCollector(shard, dispatcher, queueIds, query, bodyBytes);
         return search(new SearchKey(query.key()), query.after(), collector)
                 .thenApply(next -> new Page<>(collector.found(), next, Optional.empty()));
     }

@@ -15,10 +15,12 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Expiry;
 import org.larchmq.broker.journal.MessagePreview;
 import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.ownership.QueueIds;
 import org.larchmq.broker.session.DeliveryStatus;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.Found;
 import org.larchmq.broker.session.Found.MessageState;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
@@ -35,6 +37,7 @@ final class MessageCollector implements Search.Collector {
 
     private final Foundation shard;
     private final Dispatcher dispatcher;
+    private final QueueIds queueIds;
     private final FindQuery query;
     private final int bodyBytes;
     /** A message that is relocated during the search is reported twice. */
@@ -42,7 +45,8 @@ final class MessageCollector implements Search.Collector {
 
     private int bytes;
 
-    MessageCollector(Foundation shard, Dispatcher dispatcher, FindQuery query, int bodyBytes) {
+    MessageCollector(Foundation shard, Dispatcher dispatcher, QueueIds queueIds, FindQuery query, int bodyBytes) {
+        this.queueIds = queueIds;
         this.shard = shard;
         this.dispatcher = dispatcher;
         this.query = query;
@@ -129,10 +133,20 @@ final class MessageCollector implements Search.Collector {
                 state == MessageState.RETAINED,
                 isRetained);
         String address = Views.address(holder.isTopic(), holder.name());
+        int omitted = Math.max(0, places.size() - MAX_SUBSCRIPTIONS);
         found.put(
                 List.of(id, address, place),
-                new Found(id, address, state, statuses, Math.max(0, places.size() - MAX_SUBSCRIPTIONS), view));
+                new Found(id, address, state, statuses, omitted, view, positionOf(location)));
         bytes += preview.limit() + BYTES_PER_STATUS * statuses.size();
+    }
+
+    private Optional<PositionAnswer.At> positionOf(Location location) {
+        Destination topic = location.destination();
+        if (location.kind() != Location.Kind.QUEUED || location.entry() == null) return Optional.empty();
+        return Optional.ofNullable(topic.positions())
+                .map(positions -> positions.positionOf(location.priority(), location.queueOffset()))
+                .map(position -> new PositionAnswer.At(queueIds.idOf(topic, position.queue()), position.offset()))
+                .filter(position -> position.queue() >= 0);
     }
 
     private static List<WaitingMessage> placesOf(Location location) {

@@ -11,6 +11,7 @@ import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.QueueMap;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.topology.TopicQueues;
 import org.larchmq.broker.topology.Topology;
@@ -79,6 +80,7 @@ public final class QueueLayouts {
         Destination topic = shard.state().find(true, name);
         if (map != null && supportsPositions()) readQueues = Math.max(writeQueues, map.size());
         else if (topic != null) readQueues = TopicQueues.readQueues(policy, topic);
-        return new PositionAnswer.Layout(writeQueues, readQueues, supportsPositions());
+        boolean isReadOnly = policy.of(true, name, DestinationSettings.READ_ONLY);
+        return new PositionAnswer.Layout(writeQueues, readQueues, supportsPositions(), isReadOnly);
     }
 }

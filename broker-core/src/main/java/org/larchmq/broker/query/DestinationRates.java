@@ -30,6 +30,8 @@ final class DestinationRates {
                     long messages = traffic == null ? 0 : traffic.sample(elapsedNanos);
                     if (messages > 0) busiest.offer(messages, destination.name(), destination.id(), destination);
                 })
+                .thenCompose(done -> slices.eachSubscription(
+                        each -> each.isTopic() && each.traffic() != null, each -> each.sampleRate(elapsedNanos)))
                 .thenApply(done -> busiest);
     }
 

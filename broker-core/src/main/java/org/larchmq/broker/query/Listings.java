@@ -46,6 +46,12 @@ public final class Listings {
         OUT_PER_SECOND
     }
 
+    /** What subscriptions are sorted by. Only by topic do the pages of a busy broker have each of them once. */
+    public enum SubscriptionOrder {
+        LAG,
+        TOPIC
+    }
+
     /** Chooses destinations. */
     public interface Filter {
         boolean accepts(boolean isTopic, String name);
@@ -216,10 +222,18 @@ public final class Listings {
 
     /** Lists subscriptions of topics, the one that lags most first. */
     public CompletableFuture<Page<SubscriptionView>> subscriptions(Filter filter, String after, int limit) {
+        return subscriptions(filter, "", SubscriptionOrder.LAG, after, limit);
+    }
+
+    /** @param search part of the name */
+    public CompletableFuture<Page<SubscriptionView>> subscriptions(
+            Filter filter, String search, SubscriptionOrder order, String after, int limit) {
         Ranking<Subscription> ranking = new Ranking<>(after, limit);
         return slices.eachSubscription(topic -> topic.isTopic() && filter.accepts(true, topic.name()), each -> {
+                    if (!each.terms().name().contains(search)) return;
+                    long figure = order == SubscriptionOrder.LAG ? each.unsettled() : 0;
                     long number = each.id() != 0 ? each.id() : -System.identityHashCode(each);
-                    ranking.offer(each.unsettled(), each.destination().name(), number, each);
+                    ranking.offer(figure, each.destination().name(), number, each);
                 })
                 .thenCompose(done -> describe(ranking, this::view));
     }
@@ -239,7 +253,8 @@ public final class Listings {
                 new UnacknowledgedCounts(state, dispatcher).of(subscription),
                 terms.noLocal(),
                 subscription.isGroup(),
-                subscription.destination().isPattern());
+                subscription.destination().isPattern(),
+                subscription.consumedPerSecond());
     }
 
     // ---- connections and their consumers

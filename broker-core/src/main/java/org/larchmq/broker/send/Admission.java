@@ -54,6 +54,7 @@ public final class Admission {
     private final int maxWholeMessageBytes;
     private long settingsSeen = -1;
     private boolean hasDefaultTimeToLive;
+    private boolean hasReadOnly;
 
     /**
      * @param maxDelayed      messages that may wait for their delivery time
@@ -123,6 +124,10 @@ public final class Admission {
     }
 
     private Answer.Refused admit(SessionDestinations destinations, Destination destination, MessageRef message) {
+        readSettings();
+        if (hasReadOnly && policy.of(destination, DestinationSettings.READ_ONLY))
+            return new Answer.Refused(
+                    ErrorCode.AUTHORIZATION, destination + " is read-only; an operator can set its readOnly to false");
         Answer.Refused refused = admitNew(destination, message, message.deliveryTimeMillis() > 0);
         return refused != null ? refused : destinations.admit(destination, message);
     }
@@ -134,7 +139,8 @@ public final class Admission {
         if (!shard.journal().supports(FeatureLevel.V2) && new DeduplicationId().usesOwnProperty(message))
             return NO_DEDUPLICATION;
         if (!message.isPersistent()) countNonPersistent(destination);
-        if (hasDefaultTimeToLive() && message.expirationMillis() == 0) {
+        readSettings();
+        if (hasDefaultTimeToLive && message.expirationMillis() == 0) {
             long timeToLive = policy.timeToLiveMillis(destination);
             if (timeToLive != DestinationSettings.NO_LIMIT)
                 DefaultExpiration.set(
@@ -167,13 +173,13 @@ public final class Admission {
         for (int i = 0; i < patterns.size(); i++) persistence.countNonPersistent(patterns.get(i), destination);
     }
 
-    /** Whether any destination has one. Cached, because every message asks. */
-    private boolean hasDefaultTimeToLive() {
+    /** Caches whether any destination has these settings, because every message asks. */
+    private void readSettings() {
         if (settingsSeen != settings.changes()) {
             settingsSeen = settings.changes();
             hasDefaultTimeToLive = policy.isSet(DestinationSettings.TIME_TO_LIVE);
+            hasReadOnly = policy.isSet(DestinationSettings.READ_ONLY);
         }
-        return hasDefaultTimeToLive;
     }
 
     private boolean isScheduleFull(Destination destination) {

@@ -27,7 +27,8 @@ public sealed interface PositionAnswer extends Answer {
      * @param readQueues at least {@code writeQueues}, and more if that was lowered after those queues got messages
      * @param supportsPositions false below the feature level that every {@link PositionRequest} needs
      */
-    record Layout(int writeQueues, int readQueues, boolean supportsPositions) implements PositionAnswer {}
+    record Layout(int writeQueues, int readQueues, boolean supportsPositions, boolean isReadOnly)
+            implements PositionAnswer {}
 
     /**
      * A topic's read queues, by number. Those of a topic whose positions have not started are empty.

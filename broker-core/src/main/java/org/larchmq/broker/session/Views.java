@@ -76,6 +76,7 @@ public interface Views {
     /**
      * @param consumerGroup whether it is the consumer group of RocketMQ clients
      * @param wildcard whether its destination is a pattern
+     * @param consumedPerSecond messages that it has settled or skipped, averaged over the last sampling interval
      */
     record SubscriptionView(
             String destination,
@@ -90,7 +91,8 @@ public interface Views {
             long unacknowledged,
             boolean noLocal,
             boolean consumerGroup,
-            boolean wildcard) {}
+            boolean wildcard,
+            double consumedPerSecond) {}
 
     /** Identifies a durable subscription. @param client empty for none */
     record SubscriptionId(String name, String client) {}

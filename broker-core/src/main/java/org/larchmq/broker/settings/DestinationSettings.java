@@ -54,6 +54,11 @@ public final class DestinationSettings {
 
     public static final DestinationSetting<Boolean> PAUSED = add(new DestinationSetting<>(
             "paused", "false", "true: delivery to consumers is paused; producers can still send.", TextValues::bool));
+    public static final DestinationSetting<Boolean> READ_ONLY = add(new DestinationSetting<>(
+            "readOnly",
+            "false",
+            "true: sends are refused; consumers go on, and imports and dead letters are still stored.",
+            TextValues::bool));
     public static final DestinationSetting<Persistence> PERSISTENCE = add(new DestinationSetting<>(
             "persistence",
             "as-sent",

@@ -296,7 +296,8 @@ public final class Shard {
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, owed);
         Guard guard = new Guard(
                 core, settings.authenticator().access(), backlogs, destinationPolicy.brokerWideDeadLetterQueue());
-        Finder finder = new Finder(core, dispatcher, destinationPolicy, checkpointer.indexer(), traces);
+        Finder finder = new Finder(
+                core, dispatcher, destinationPolicy, checkpointer.indexer(), traces, topology.ownership().queueIds());
         Branches branches = new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed));
         return new Rooms(
                 core,

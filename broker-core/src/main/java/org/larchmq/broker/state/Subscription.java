@@ -15,6 +15,8 @@ public final class Subscription {
     private long beganAt;
     private final Cursor[] logged = new Cursor[Destination.PRIORITIES];
     private final Cursor[] inMemory = new Cursor[Destination.PRIORITIES];
+    private long sampledSettled = -1;
+    private double consumedPerSecond;
     private Interest<?> interest;
     private boolean gone;
     private boolean isGroup;
@@ -109,6 +111,20 @@ public final class Subscription {
 
     void backdateTo(long physicalOffset) {
         beganAt = Math.min(beganAt, physicalOffset);
+    }
+
+    /** Ends a sampling interval. The first one yields no rate, because a subscription may start at any offset. */
+    public void sampleRate(long elapsedNanos) {
+        long settled = -unsettled();
+        for (Lane lane : destination.lanes())
+            settled += lane.visibleEnd() + lane.inMemory().endOffset();
+        if (sampledSettled >= 0)
+            consumedPerSecond = Math.round(Math.max(0, settled - sampledSettled) * 1e10 / elapsedNanos) / 10.0;
+        sampledSettled = settled;
+    }
+
+    public double consumedPerSecond() {
+        return consumedPerSecond;
     }
 
     /** Whether it ends with its last consumer: a topic's that is not durable. */

@@ -77,7 +77,7 @@ class QueueIdsTest {
     private void assertLayout(String shard, String topic, int writeQueues, int readQueues) {
         CompletableFuture<Answer> layout = new CompletableFuture<>();
         shards.broker(shard).shard.door().queueLayout(topic, layout::complete);
-        assertThat(shards.await(layout)).isEqualTo(new PositionAnswer.Layout(writeQueues, readQueues, true));
+        assertThat(shards.await(layout)).isEqualTo(new PositionAnswer.Layout(writeQueues, readQueues, true, false));
     }
 
     private ClusterMetadata metadata() {

@@ -16,6 +16,7 @@ final class DisplayTerms {
             entry("atMost", "maximum"),
             entry("backlogInRocketmq", "backlog in RocketMQ"),
             entry("behindBytes", "lag"),
+            entry("consumedPerSecond", "consumed/s"),
             entry("cut", "truncated"),
             entry("damageCheck", "scrub"),
             entry("figures", "statistics"),

@@ -33,6 +33,11 @@ public final class ClientOperations {
     private static final Parameter<String> SEARCH = Parameter.text(
                     "search", "Only those with this text in user, client id or address.")
             .or("");
+    private static final Parameter<String> NAME_SEARCH =
+            Parameter.text("search", "Only names that contain this text.").or("");
+    static final Parameter<Listings.SubscriptionOrder> SORT = Parameter.choice(
+                    "sort", "Sort order.", Listings.SubscriptionOrder.class)
+            .or(Listings.SubscriptionOrder.LAG);
     private static final Parameter<Long> ID = Parameter.id("id", "The connection ID.");
     private static final Parameter<Optional<Long>> CONNECTION =
             Parameter.id("connection", "Only those of this connection.").optional();
@@ -57,12 +62,14 @@ public final class ClientOperations {
         return List.of(
                 reading("subscription list", "List topic subscriptions, highest lag first.")
                         .scope(Scope.TOTALS)
-                        .with(OF_TOPIC)
+                        .with(OF_TOPIC, NAME_SEARCH, SORT)
                         .paged()
                         .lists(
                                 SubscriptionView.class,
                                 call -> call.list(all -> all.subscriptions(
                                         ShardedLists.restrict(call, filter(call.get(OF_TOPIC))),
+                                        call.get(NAME_SEARCH),
+                                        call.get(SORT),
                                         call.after(),
                                         call.limit()))),
                 destroying("subscription delete", "Delete a durable subscription without consumers, and its messages.")

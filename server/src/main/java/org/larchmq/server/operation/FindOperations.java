@@ -11,6 +11,7 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.session.DeliveryStatus;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.Found;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.session.Views.Page;
@@ -39,7 +40,9 @@ public final class FindOperations {
             String place,
             List<DeliveryStatus> subscriptions,
             int omittedSubscriptions,
-            MessageView message) {}
+            MessageView message,
+            Optional<Integer> queueId,
+            Optional<Long> queueOffset) {}
 
     /** See {@link TraceEvent}. The count is above 1 where repeated deliveries and returns are folded. */
     public record EventView(
@@ -154,7 +157,9 @@ public final class FindOperations {
                 found.message().place(),
                 found.subscriptions(),
                 found.omittedSubscriptions(),
-                new MessageReader(found.message()).view());
+                new MessageReader(found.message()).view(),
+                found.position().map(PositionAnswer.At::queue),
+                found.position().map(PositionAnswer.At::offset));
     }
 
     private static EventView view(TimelineFolding.Entry entry) {

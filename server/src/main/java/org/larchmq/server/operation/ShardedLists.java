@@ -176,7 +176,12 @@ final class ShardedLists {
                             case IN_PER_SECOND -> row -> row.get("inPerSecond");
                             case OUT_PER_SECOND -> row -> row.get("outPerSecond");
                         });
-            case "subscription list" -> highestFirst(row -> row.get("lag"));
+            case "subscription list" ->
+                highestFirst(
+                        switch (call.get(ClientOperations.SORT)) {
+                            case LAG -> row -> row.get("lag");
+                            case TOPIC -> row -> 0;
+                        });
             case "destination retention" -> highestFirst(row -> row.get("sizeBytes"));
             case "schedule list" -> Comparator.comparing(row -> Totals.time(row, "due"));
             case "message trace" -> Comparator.comparing(row -> Totals.time(row, "time"));

@@ -3,6 +3,7 @@ package org.larchmq.server.process;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.server.config.AdminSettings;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.http.AdminPorts;
@@ -67,6 +69,11 @@ public final class Administration implements AutoCloseable {
     /** Is to be told how the broker's start and stop go. */
     public Node node() {
         return node;
+    }
+
+    /** Lets the protocols that have administrative requests use the operations. Call it before their ports open. */
+    public void serve(List<ProtocolPort> protocolPorts) {
+        for (ProtocolPort port : protocolPorts) RocketMqAdministration.attach(port, this::services);
     }
 
     String secret() {
@@ -125,9 +132,7 @@ public final class Administration implements AutoCloseable {
             if (ports == null) closed.await(LATEST_START_MILLIS, TimeUnit.MILLISECONDS);
             else ports.awaitCaller(LATEST_START_MILLIS);
             if (closed.getCount() == 0) return;
-            Services services = Services.of(node, configuration, reread, secret);
-            keep(services.jobs());
-            loaded.complete(services);
+            Services services = services();
             HttpServer http = ports == null ? null : new HttpServer(ports, services, HttpServer.REQUEST_TIME);
             if (http != null) keep(http::stop);
             keep(BrokerBean.register(services, clientPort));
@@ -141,6 +146,17 @@ public final class Administration implements AutoCloseable {
             if (closed.getCount() > 0) reportEnd(e);
             close();
         }
+    }
+
+    private Services services() {
+        synchronized (loaded) {
+            if (!loaded.isDone()) {
+                Services services = Services.of(node, configuration, reread, secret);
+                keep(services.jobs());
+                loaded.complete(services);
+            }
+        }
+        return loaded.join();
     }
 
     private static void reportEnd(Throwable failure) {

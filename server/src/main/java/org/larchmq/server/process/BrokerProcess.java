@@ -75,6 +75,7 @@ public final class BrokerProcess {
                 administration,
                 out,
                 (broker, starting) -> Broker.start(broker, cluster, protocolPorts, starting));
+        administration.serve(protocolPorts);
     }
 
     BrokerProcess(BrokerSettings settings, Administration administration, PrintWriter out, Starter starter) {

@@ -31,7 +31,7 @@ final class RemotingClient implements AutoCloseable {
 
     record Received(String body, Map<String, String> properties, int reconsumeTimes, long commitLogOffset) {}
 
-    private record Response(long code, Object remark, ByteBuffer body) {
+    record Response(long code, Object remark, ByteBuffer body) {
         ByteBuffer requireSuccess() throws IOException {
             if (code != SUCCESS) throw new IOException("response code " + code + ": " + remark);
             return body;
@@ -108,7 +108,7 @@ final class RemotingClient implements AutoCloseable {
     }
 
     /** A frame has: length of the rest 4, length of the header 4, JSON header, body. */
-    private Response call(int code, String body, Object... namesAndValues) throws IOException {
+    Response call(int code, String body, Object... namesAndValues) throws IOException {
         Map<String, String> fields = new TreeMap<>(Map.of("topic", topic, "consumerGroup", group));
         Json.of(namesAndValues).forEach((name, value) -> fields.put(name, value.toString()));
         byte[] header = Json.text(Json.of("code", code, "extFields", fields)).getBytes(UTF_8);

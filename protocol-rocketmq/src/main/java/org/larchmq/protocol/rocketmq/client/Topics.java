@@ -21,9 +21,13 @@ public final class Topics {
 
     private Topics() {}
 
+    public static boolean isValidName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
     /** @throws ProtocolException INVALID_DESTINATION */
     public static String checkName(String name) {
-        if (NAME.matcher(name).matches()) return name;
+        if (isValidName(name)) return name;
         throw new ProtocolException(
                 ErrorCode.INVALID_DESTINATION,
                 "a topic or group name must have 1 to 512 letters, digits or characters of '%|_.-'");
@@ -51,7 +55,7 @@ public final class Topics {
         return topic.startsWith(RETRY) ? Address.topic(checkName(topic)) : address(topic);
     }
 
-    static String nameOf(DestinationKind kind, String name) {
+    public static String nameOf(DestinationKind kind, String name) {
         return kind.isTopic() ? name : QUEUE + name;
     }
 

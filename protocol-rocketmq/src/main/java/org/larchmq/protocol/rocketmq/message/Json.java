@@ -34,6 +34,9 @@ public record Json(Map<String, Object> fields) {
             .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
             .build();
 
+    /** Text that {@link #encode} copies as it is. */
+    public record Raw(String text) {}
+
     /** @throws ProtocolException unless the bytes are a JSON object within the limits */
     public static Json parse(ByteBuffer bytes) {
         return parse(FACTORY, bytes);
@@ -116,6 +119,7 @@ public record Json(Map<String, Object> fields) {
 
     private static void writeScalar(@Nullable Object value, JsonGenerator out) {
         if (value == null) out.writeNull();
+        else if (value instanceof Raw raw) out.writeRawValue(raw.text);
         else if (value instanceof Boolean flag) out.writeBoolean(flag);
         else if (value instanceof byte[] bytes) out.writeBinary(bytes);
         else if (value instanceof Number number && Double.isFinite(number.doubleValue()))

@@ -38,7 +38,7 @@ record Command(
     private static final int MAX_FIELDS = 256;
     private static final int REMARK_AT = 13;
     /** The ordinal of RocketMQ 4.9.0. Clients use SQL92 filters only with a recent enough broker. */
-    private static final int VERSION = 393;
+    static final int VERSION = 393;
     /** By their number in a binary header. */
     private static final List<String> LANGUAGES =
             List.of("JAVA CPP DOTNET PYTHON DELPHI ERLANG RUBY OTHER HTTP GO PHP OMS RUST NODE_JS".split(" ", -1));

@@ -110,7 +110,6 @@ final class ConsumerRequests {
             }
             case RequestCode.CONSUMER_SEND_MESSAGE_BACK ->
                 emulated.retries().sentBack(fields, response.unlessRefused(response::succeed));
-            case RequestCode.CREATE_SUBSCRIPTION_GROUP -> response.succeed();
             default ->
                 throw new ProtocolException(
                         ErrorCode.UNSUPPORTED,

@@ -10,6 +10,7 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
+import org.larchmq.protocol.rocketmq.admin.TopicAdmin;
 import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 
@@ -33,17 +34,17 @@ record NameServer(String address, int queues) {
     void route(String topic, EdgeConnection connection, Response response) {
         int emulated = topic.startsWith(Topics.RETRY) ? 1 : queues;
         if (Topics.isQueue(topic) || ALWAYS_ROUTED.contains(topic)) {
-            response.succeedWithJson(route(emulated, emulated));
+            response.succeedWithJson(route(emulated, emulated, READ_WRITE));
             return;
         }
         connection.queueLayout(Topics.checkName(topic), answer -> {
             if (!(answer instanceof PositionAnswer.Layout layout)) response.refuse((Answer.Refused) answer);
-            else if (!layout.supportsPositions()) response.succeedWithJson(route(emulated, emulated));
-            else response.succeedWithJson(route(layout.readQueues(), layout.writeQueues()));
+            else if (!layout.supportsPositions()) response.succeedWithJson(route(emulated, emulated, READ_WRITE));
+            else response.succeedWithJson(route(layout.readQueues(), layout.writeQueues(), TopicAdmin.perm(layout)));
         });
     }
 
-    private Map<String, ?> route(int readQueues, int writeQueues) {
+    private Map<String, ?> route(int readQueues, int writeQueues, int perm) {
         return Map.of(
                 "brokerDatas",
                 List.of(broker()),
@@ -54,7 +55,7 @@ record NameServer(String address, int queues) {
                         "brokerName",
                         RocketMqSettings.BROKER_NAME,
                         "perm",
-                        READ_WRITE,
+                        perm,
                         "readQueueNums",
                         readQueues,
                         "writeQueueNums",

@@ -60,8 +60,8 @@ final class ProducerRequests {
         transactions.listen(group, isRegistered);
     }
 
-    /** The number of queues and the attributes are ignored: every topic has the same queues, and takes all message types. */
-    void createTopic(Json fields, Response response) {
+    /** A queue has no options of a topic, so only the name counts. */
+    void createQueue(Json fields, Response response) {
         publisher.prepare(fields.text("topic"), List.of(), response, address -> response.succeed());
     }
 

@@ -16,6 +16,7 @@ import org.larchmq.protocol.connection.ProtocolHandler;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.client.Heartbeat;
 import org.larchmq.protocol.rocketmq.client.RequestAuthenticator;
+import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.emulation.OrderlyClients;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
@@ -24,17 +25,20 @@ import org.larchmq.protocol.session.EdgeSession;
 /** Decodes, authenticates and dispatches a connection's requests. Each user on the connection has one session. */
 @NullMarked
 final class RemotingHandler implements ProtocolHandler {
-    private record UserSession(RetryRequests retries, ProducerRequests producers, ConsumerRequests consumers) {}
+    private record UserSession(
+            AdminRequests admin, RetryRequests retries, ProducerRequests producers, ConsumerRequests consumers) {}
 
     private final EdgeConnection connection;
     private final RocketMqSettings settings;
     private final OrderlyClients orderly;
+    private final AdminServices admin;
     private final CommandWriter out;
     private final RequestAuthenticator authenticator;
     private final Map<String, UserSession> sessions = new HashMap<>(2);
     private final ArrayDeque<Runnable> beforeFlush = new ArrayDeque<>(0);
 
-    RemotingHandler(EdgeConnection connection, RocketMqSettings settings, OrderlyClients orderly) {
+    RemotingHandler(EdgeConnection connection, RocketMqSettings settings, OrderlyClients orderly, AdminServices admin) {
+        this.admin = admin;
         this.orderly = orderly;
         this.connection = connection;
         this.settings = settings;
@@ -86,6 +90,7 @@ final class RemotingHandler implements ProtocolHandler {
         return sessions.computeIfAbsent(caller.user(), user -> {
             EdgeSession session = connection.openSession(caller, "RocketMQ remoting");
             return new UserSession(
+                    new AdminRequests(connection, session, caller, settings, out, admin),
                     new RetryRequests(session),
                     new ProducerRequests(connection, session, settings, out),
                     new ConsumerRequests(connection, session, settings, out, beforeFlush::add, orderly));
@@ -108,13 +113,20 @@ final class RemotingHandler implements ProtocolHandler {
             }
             case RequestCode.END_TRANSACTION -> session.producers.endTransaction(request.fields(), response);
             case RequestCode.RECALL_MESSAGE -> session.producers.recall(request.fields(), response);
-            case RequestCode.CREATE_TOPIC -> session.producers.createTopic(request.fields(), response);
+            case RequestCode.CREATE_TOPIC -> {
+                if (Topics.isQueue(request.fields().text("topic")))
+                    session.producers.createQueue(request.fields(), response);
+                else session.admin.dispatch(request, response);
+            }
             case RequestCode.HEARTBEAT -> heartbeat(session, request, response);
             case RequestCode.UNREGISTER_CLIENT -> {
+                session.admin.unregister(request.fields());
                 session.producers.register(request.fields().text("producerGroup"), false);
                 session.consumers.unregister(request.fields().text("consumerGroup"), response);
             }
-            default -> session.consumers.dispatch(request, response);
+            default -> {
+                if (!session.admin.dispatch(request, response)) session.consumers.dispatch(request, response);
+            }
         }
     }
 
@@ -125,6 +137,7 @@ final class RemotingHandler implements ProtocolHandler {
     private static void heartbeat(UserSession session, Command request, Response response) {
         Json body = Json.parse(request.body());
         Heartbeat heartbeat = Heartbeat.decode(body);
+        session.admin.heartbeat(request, heartbeat);
         heartbeat.producerGroups().forEach(group -> session.producers.register(group, true));
         if (Boolean.parseBoolean(body.text("withoutSub"))) response.succeed(Map.of("IS_SUB_CHANGE", true));
         else session.consumers.heartbeat(heartbeat, request, response);
@@ -145,6 +158,7 @@ final class RemotingHandler implements ProtocolHandler {
     @Override
     public void closed() {
         sessions.values().forEach(session -> session.consumers.close());
+        sessions.values().forEach(session -> session.admin.close());
         out.abortCalls();
         out.flush();
     }

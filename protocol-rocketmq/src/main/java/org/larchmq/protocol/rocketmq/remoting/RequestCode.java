@@ -26,7 +26,6 @@ final class RequestCode {
     static final int CHECK_CLIENT_CONFIG = 46;
     static final int GET_ROUTE = 105;
     static final int GET_CLUSTER_INFO = 106;
-    static final int CREATE_SUBSCRIPTION_GROUP = 200;
     static final int GET_CONSUMER_RUNNING_INFO = 307;
     static final int SEND_MESSAGE_V2 = 310;
     static final int SEND_BATCH_MESSAGE = 320;

@@ -21,6 +21,8 @@ final class ResponseCode {
     static final int QUERY_NOT_FOUND = 22;
     static final int SUBSCRIPTION_PARSE_FAILED = 23;
     static final int SUBSCRIPTION_NOT_EXIST = 24;
+    static final int GROUP_NOT_EXIST = 26;
+    static final int CONSUMER_NOT_ONLINE = 206;
     static final int SUBSCRIPTION_NOT_LATEST = 25;
 
     private ResponseCode() {}

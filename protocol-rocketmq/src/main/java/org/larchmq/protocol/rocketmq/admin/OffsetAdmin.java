@@ -1,0 +1,146 @@
+package org.larchmq.protocol.rocketmq.admin;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.session.GroupMember;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.broker.session.PositionAnswer.Range;
+import org.larchmq.broker.session.PositionRequest;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.rocketmq.admin.BrokerAdministration.TopicSubscription;
+import org.larchmq.protocol.rocketmq.client.Topics;
+import org.larchmq.protocol.rocketmq.message.Json;
+
+/** Reports and resets the offsets of consumer groups. */
+@NullMarked
+public final class OffsetAdmin {
+    private final AdminSession session;
+    private final TopicCatalog catalog;
+    private final String brokerName;
+
+    private record Progress(Map<String, ?> json, long lag) {}
+
+    private record Move(int queue, long from, long to) {}
+
+    public OffsetAdmin(AdminSession session, TopicCatalog catalog, String brokerName) {
+        this.session = session;
+        this.catalog = catalog;
+        this.brokerName = brokerName;
+    }
+
+    /** A group's progress in the topics that the request names, else in all of its topics that the user may browse. */
+    public Map<String, ?> progress(Json request) {
+        String named = request.text("topicList").isBlank() ? request.text("topic") : request.text("topicList");
+        List<String> topics = Stream.of(named.split(";", -1))
+                .filter(topic -> !topic.isBlank())
+                .map(TopicAdmin::checkTopic)
+                .toList();
+        return progress(request.text("consumerGroup"), topics).json;
+    }
+
+    public Map<String, ?> progressOfAll() {
+        List<Object> groups = new ArrayList<>();
+        long lag = 0;
+        for (String group : catalog.groups()) {
+            Progress progress = progress(group, List.of());
+            groups.add(Map.of(group, List.of(progress.json)));
+            lag += progress.lag;
+        }
+        return Map.of("consumeStatsList", groups, "totalDiff", lag);
+    }
+
+    private Progress progress(String group, List<String> named) {
+        List<TopicSubscription> subscriptions = catalog.subscriptions(group);
+        Set<String> topics = new TreeSet<>(named);
+        if (named.isEmpty() && !subscriptions.isEmpty()) {
+            for (TopicSubscription each : subscriptions) {
+                if (session.may(Permission.BROWSE, each.topic())) topics.add(each.topic());
+            }
+            if (topics.isEmpty()) session.require(Permission.BROWSE, Topics.RETRY + group);
+            topics.add(Topics.RETRY + group);
+        }
+        QueueTable table = new QueueTable(brokerName);
+        long lag = 0;
+        for (String topic : topics) {
+            List<Range> ranges = session.ranges(topic, Topics.subscription(group, topic));
+            for (int queue = 0; queue < ranges.size(); queue++) {
+                Range range = ranges.get(queue);
+                table.put(topic, queue, describe(range));
+                lag += range.max() - offsetOf(range);
+            }
+        }
+        double perSecond = subscriptions.stream()
+                .filter(each -> topics.contains(each.topic()))
+                .mapToDouble(TopicSubscription::consumedPerSecond)
+                .sum();
+        return new Progress(Map.of("offsetTable", table.toJson(), "consumeTps", perSecond), lag);
+    }
+
+    /** A read leaves no trace in the broker, so no message counts as in flight. */
+    private static Map<String, ?> describe(Range range) {
+        return Map.ofEntries(
+                Map.entry("brokerOffset", range.max()),
+                Map.entry("consumerOffset", offsetOf(range)),
+                Map.entry("pullOffset", offsetOf(range)),
+                Map.entry("lastTimestamp", Math.max(0, range.consumedMillis())));
+    }
+
+    /** Before its first commit, all stored messages count as a group's lag. */
+    static long offsetOf(Range range) {
+        return range.groupOffset() == PositionRequest.NONE ? range.min() : range.groupOffset();
+    }
+
+    /** Moves a group in all queues of a topic, or in one. Returns the new offsets. */
+    public Map<String, ?> reset(Json request) {
+        String topic = TopicAdmin.checkTopic(request.text("topic"));
+        String group = request.text("group");
+        String subscription = Topics.subscription(group, topic);
+        session.require(Permission.MANAGE, topic);
+        if (session.members(group).stream().anyMatch(GroupMember::isBroadcasting))
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED, "broadcasting consumers store their own offsets; reset them in the clients");
+        // a misspelt name would create a group that keeps every message
+        if (catalog.subscriptions(group).isEmpty() && !catalog.isDeclared(group))
+            throw new ProtocolException(
+                    ErrorCode.SUBSCRIPTION_UNKNOWN,
+                    "the group '" + group + "' does not exist; create it with `mqadmin updateSubGroup`");
+        QueueTable table = new QueueTable(brokerName);
+        for (Move move : plan(topic, subscription, request)) {
+            var commit = new PositionRequest.Commit(
+                    topic, subscription, move.queue, move.to, PositionRequest.CommitMode.RESET);
+            table.put(topic, move.queue, ((PositionAnswer.At) session.positions(commit)).offset());
+        }
+        return Map.of("offsetTable", table.toJson());
+    }
+
+    /** Moves backwards come first: they may be refused, and then no message has been skipped. */
+    private List<Move> plan(String topic, String subscription, Json request) {
+        List<Range> ranges = session.ranges(topic, subscription);
+        long only = request.number("queueId", -1);
+        long offset = request.number("offset", -1);
+        if (only >= ranges.size())
+            throw new ProtocolException(
+                    ErrorCode.ILLEGAL_STATE, "there is no queue " + only + "; name one below " + ranges.size());
+        if (only >= 0 && offset >= 0) return List.of(new Move((int) only, offsetOf(ranges.get((int) only)), offset));
+        if (request.text("timestamp").isEmpty()) throw ProtocolException.malformed("a reset needs a timestamp");
+        long timeMillis = request.number("timestamp", 0);
+        boolean maySkip = only >= 0 || Boolean.parseBoolean(request.text("isForce"));
+        List<Move> moves = new ArrayList<>();
+        for (int queue = 0; queue < ranges.size(); queue++) {
+            if (only >= 0 && queue != only) continue;
+            Range range = ranges.get(queue);
+            long to = timeMillis < 0 ? range.max() : session.offsetAt(topic, subscription, queue, timeMillis);
+            moves.add(new Move(queue, offsetOf(range), maySkip ? to : Math.min(to, offsetOf(range))));
+        }
+        moves.sort(Comparator.comparingLong(move -> move.to - move.from));
+        return moves;
+    }
+}

@@ -1,0 +1,199 @@
+package org.larchmq.protocol.rocketmq.admin;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.broker.session.PositionAnswer.Range;
+import org.larchmq.broker.session.PositionRequest;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.rocketmq.admin.BrokerAdministration.TopicSubscription;
+import org.larchmq.protocol.rocketmq.client.Topics;
+import org.larchmq.protocol.rocketmq.message.Json;
+import org.larchmq.routing.GroupTopicNames;
+
+/** Describes, creates, changes and deletes topics. */
+@NullMarked
+public final class TopicAdmin {
+    private static final int READ = 4, READ_WRITE = 6;
+    private static final String READ_ONLY = DestinationSettings.READ_ONLY.name();
+
+    /** What holds for every topic: it takes all these types of messages, and is not compacted. */
+    private static final String SUPPORTED_ATTRIBUTE = "|\\+message\\.type=(UNSPECIFIED|NORMAL|FIFO|DELAY|TRANSACTION|MIXED)"
+            + "|\\+cleanup\\.policy=DELETE|\\+queue\\.type=SimpleCQ";
+
+    private final AdminSession session;
+    private final TopicCatalog catalog;
+    private final String brokerName;
+
+    public TopicAdmin(AdminSession session, TopicCatalog catalog, String brokerName) {
+        this.session = session;
+        this.catalog = catalog;
+        this.brokerName = brokerName;
+    }
+
+    /** The permission bits of a topic in routes and configurations. */
+    public static int perm(PositionAnswer.Layout layout) {
+        return layout.isReadOnly() ? READ : READ_WRITE;
+    }
+
+    public Map<String, ?> statistics(String topic) {
+        QueueTable table = new QueueTable(brokerName);
+        List<Range> ranges = session.ranges(checkTopic(topic), "");
+        for (int queue = 0; queue < ranges.size(); queue++) {
+            Range range = ranges.get(queue);
+            long lastMillis = Math.max(0, range.lastMillis());
+            table.put(
+                    topic,
+                    queue,
+                    Map.of("minOffset", range.min(), "maxOffset", range.max(), "lastUpdateTimestamp", lastMillis));
+        }
+        double perSecond = BrokerStatistics.storedPerSecond(session, topic, ranges);
+        return Map.of("offsetTable", table.toJson(), "topicPutTps", perSecond);
+    }
+
+    public Map<String, ?> configuration(String topic) {
+        session.ranges(checkTopic(topic), ""); // checks the permission, and that the topic exists
+        return describe(topic);
+    }
+
+    public Map<String, ?> configurations() {
+        Map<String, Object> table = new TreeMap<>();
+        for (String topic : catalog.topics()) table.put(topic, describe(topic));
+        return Map.of("topicConfigTable", table);
+    }
+
+    private Map<String, ?> describe(String topic) {
+        PositionAnswer.Layout layout = session.layout(topic);
+        return Map.ofEntries(
+                Map.entry("topicName", topic),
+                Map.entry("readQueueNums", layout.readQueues()),
+                Map.entry("writeQueueNums", layout.writeQueues()),
+                Map.entry("perm", perm(layout)),
+                Map.entry("attributes", Map.of("message.type", "MIXED")));
+    }
+
+    /**
+     * Creates or changes a topic, and describes the outcome. Applications send this request when they start, with only the
+     * permission to create or send. They may choose the queue count that nobody has chosen yet, and the rest is only logged.
+     */
+    public String update(Json request) {
+        String topic = request.text("topic");
+        Topics.address(topic);
+        boolean isStrict = session.may(Permission.MANAGE, topic);
+        if (isStrict) checkSupported(topic, request);
+        if (!isStrict || session.may(Permission.SEND, topic) || !session.broker().exists(topic)) create(topic);
+        PositionAnswer.Layout layout = session.layout(topic);
+        try {
+            if (!isStrict) checkSupported(topic, request);
+            return configure(topic, request, layout);
+        } catch (ProtocolException e) {
+            boolean isTransient = e.code() == ErrorCode.SHARD_UNAVAILABLE || e.code() == ErrorCode.STOPPING;
+            if (layout.supportsPositions() && (isStrict || isTransient)) throw e;
+            session.logRefusal("the options of a createTopic call for '" + topic + "' were not applied", e);
+            return "its options were not applied: " + e.getMessage();
+        }
+    }
+
+    /** The session refuses when destinations.createOnFirstUse is off, which does not concern an explicit creation. */
+    private void create(String topic) {
+        ObjIntConsumer<BrokerSession> prepare =
+                (broker, id) -> broker.prepareTopic(id, topic, BrokerSession.TopicUse.PUBLISH);
+        try {
+            session.request(prepare);
+        } catch (ProtocolException e) {
+            if (e.code() != ErrorCode.INVALID_DESTINATION || session.hasDestinationQuota()) throw e;
+            session.require(Permission.CREATE, topic);
+            session.broker().createTopic(topic);
+            session.request(prepare);
+        }
+    }
+
+    private void checkSupported(String topic, Json request) {
+        long queues = request.number("writeQueueNums", 1);
+        if (queues < 1 || queues > PositionRequest.MAX_QUEUES)
+            throw unsupported("a topic has 1 to " + PositionRequest.MAX_QUEUES + " queues; ask for such a number");
+        long readQueues = request.number("readQueueNums", queues);
+        boolean keepsReadQueues = readQueues > queues
+                && session.broker().exists(topic)
+                && readQueues == session.layout(topic).readQueues();
+        if (readQueues != queues && !keepsReadQueues)
+            throw unsupported("the read queues follow from the write queues; ask for the same number of both");
+        long perm = request.number("perm", READ_WRITE);
+        if (perm != READ && perm != READ_WRITE)
+            throw unsupported("perm must be 6, or 4 for read-only; stop consumers with `larchmq destination pause`");
+        if (request.number("topicSysFlag", 0) != 0) throw unsupported("there are no unit topics; leave the flag out");
+        if (Boolean.parseBoolean(request.text("order")))
+            throw unsupported("a topic's queues never move, so there is no flag 'order'; leave it out");
+        for (String attribute : request.text("attributes").split(",", -1)) {
+            if (!attribute.matches(SUPPORTED_ATTRIBUTE))
+                throw unsupported("the topic attribute '" + attribute + "' is not supported; leave it out, and see"
+                        + " `larchmq destination settings` for retention and limits");
+        }
+    }
+
+    private String configure(String topic, Json request, PositionAnswer.Layout layout) {
+        long queues = request.number("writeQueueNums", layout.writeQueues());
+        long perm = request.number("perm", perm(layout));
+        if (perm != perm(layout)) session.require(Permission.MANAGE, topic);
+        if (queues != layout.writeQueues()) {
+            if (session.broker().isOverridden(topic, TopicCatalog.QUEUES))
+                session.require(Permission.MANAGE, topic);
+            session.broker().set(topic, TopicCatalog.QUEUES, Long.toString(queues));
+        }
+        if (perm != perm(layout)) session.broker().set(topic, READ_ONLY, Boolean.toString(perm == READ));
+        return queues + " write queues, perm " + perm;
+    }
+
+    /** Deletes a topic with its groups' subscriptions. A missing topic counts as deleted, so the request can be repeated. */
+    public String delete(String topic) {
+        BrokerAdministration broker = session.broker();
+        if (GroupTopicNames.isRetry(checkTopic(topic))
+                || (GroupTopicNames.isDeadLetters(topic) && !broker.exists(topic))) {
+            requireDeleted(topic);
+            return "it does not exist";
+        }
+        session.require(Permission.MANAGE, topic);
+        session.require(Permission.DELETE, topic);
+        List<TopicSubscription> subscriptions = broker.subscriptionsOf(topic);
+        if (!subscriptions.stream().allMatch(TopicCatalog::isOfGroup)) {
+            throw new ProtocolException(
+                    ErrorCode.DESTINATION_IN_USE,
+                    "the topic '" + topic + "' has subscriptions of other protocols; see `larchmq subscription list`,"
+                            + " and delete them first");
+        }
+        GroupAdmin.deleteAll(broker, subscriptions);
+        if (broker.exists(topic)) broker.deleteTopic(topic);
+        broker.unset(topic, TopicCatalog.QUEUES);
+        broker.unset(topic, READ_ONLY);
+        return "with " + subscriptions.size() + " subscriptions";
+    }
+
+    /** A route cannot be deleted apart from its topic, nor a retry topic apart from its group. */
+    public void requireDeleted(String topic) {
+        if (GroupTopicNames.isRetry(checkTopic(topic))) {
+            if (!catalog.subscriptions(GroupTopicNames.ownerOf(topic)).isEmpty())
+                throw unsupported("'" + topic + "' exists as long as its group; delete the group instead");
+            return;
+        }
+        if (!GroupTopicNames.isDeadLetters(topic)) session.require(Permission.MANAGE, topic);
+        if (session.broker().exists(topic))
+            throw unsupported("'" + topic + "' has a route while it exists; stop its clients, and delete the topic");
+    }
+
+    /** @throws ProtocolException unless the name stands for a topic */
+    static String checkTopic(String topic) {
+        if (Topics.isPlain(Topics.checkName(topic)) || GroupTopicNames.isGroupTopic(topic)) return topic;
+        throw unsupported("'" + topic + "' is a queue, which has no offsets; administer it with `larchmq destination`");
+    }
+
+    private static ProtocolException unsupported(String why) {
+        return new ProtocolException(ErrorCode.UNSUPPORTED, why);
+    }
+}

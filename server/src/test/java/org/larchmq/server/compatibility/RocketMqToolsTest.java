@@ -1,0 +1,200 @@
+package org.larchmq.server.compatibility;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.json.Json;
+
+/** The permissions and refusals of RocketMQ's administrative requests. mqadmin itself runs in .ci/checks.d/rocketmq. */
+class RocketMqToolsTest {
+    private static final int SEND = 10, QUERY = 12, UPDATE_TOPIC = 17, CONFIGURATION = 26, STATUS = 28, ROUTE = 105;
+    private static final int UPDATE_GROUP = 200, TOPIC_STATUS = 202, TOPICS = 206, DELETE_GROUP = 207, PROGRESS = 208;
+    private static final int DELETE_TOPIC = 215, RESET = 222, TOPIC_GROUPS = 300, CONSUMER_STATUS = 307;
+    private static final String OPEN_PORT = "rocketmq.port=0";
+
+    private static AdministeredBroker broker;
+
+    /** Of both the topic and the group. */
+    private String name;
+
+    private RemotingClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        broker = new AdministeredBroker(directory, OPEN_PORT, "destinations.createOnFirstUse=false").start();
+        broker.call("permission revoke", "role", "loopback", "permissions", "all", "pattern", "#");
+        broker.call("permission grant", "role", "loopback", "permissions", "send", "pattern", "other");
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    @BeforeEach
+    void connect(TestInfo test) throws IOException {
+        name = test.getTestMethod().orElseThrow().getName();
+        client = new RemotingClient(broker.protocolPort("rocketmq.port"), name, name);
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        client.close();
+    }
+
+    @Test
+    void anApplicationChoosesTheQueueCountOnlyOnce() throws IOException {
+        grant("create");
+        call(UPDATE_TOPIC, "writeQueueNums", 1);
+        call(UPDATE_TOPIC, "writeQueueNums", 2);
+        call(UPDATE_TOPIC, "writeQueueNums", 128);
+        call(UPDATE_TOPIC, "perm", 4);
+        assertThat(call(ROUTE)).contains("\"writeQueueNums\":1", "\"perm\":6");
+
+        grant("manage");
+        call(UPDATE_TOPIC, "writeQueueNums", 2);
+        assertThat(call(ROUTE)).contains("\"writeQueueNums\":2");
+    }
+
+    @Test
+    void unsupportedOptionsAreRefusedAndCreateNothing() throws IOException {
+        grant("all");
+        assertRefused("1 to 64 queues", UPDATE_TOPIC, "writeQueueNums", 65);
+        assertRefused("same number", UPDATE_TOPIC, "writeQueueNums", 4, "readQueueNums", 2);
+        assertRefused("destination pause", UPDATE_TOPIC, "perm", 2);
+        assertRefused("COMPACTION", UPDATE_TOPIC, "attributes", "+message.type=FIFO,+cleanup.policy=COMPACTION");
+        String options = Json.text(Json.of("groupName", name, "retryMaxTimes", 3));
+        assertThatThrownBy(() -> client.call(UPDATE_GROUP, options).requireSuccess())
+                .hasMessageContaining("redelivery.maxDeliveries");
+        assertThat(call(TOPICS)).doesNotContain(name);
+    }
+
+    @Test
+    void aReadOnlyTopicRefusesSends() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC, "perm", 4);
+        assertThatThrownBy(() -> client.send("refused", "tag")).hasMessageContaining("read-only");
+        call(UPDATE_TOPIC, "perm", 6);
+        client.send("stored", "tag");
+        assertThat(call(TOPIC_STATUS)).contains("\"maxOffset\":1");
+    }
+
+    @Test
+    void queriesNeedBrowseAndChangesNeedManage() throws IOException {
+        grant("create,send");
+        createBacklog(broker, 1);
+        assertThat(call(TOPICS)).doesNotContain(name);
+        for (int code : List.of(QUERY, TOPIC_GROUPS)) assertRefused("'browse'", code, "key", "key");
+        assertRefused("'browse'", PROGRESS, "topic", "");
+
+        grant("browse");
+        assertThat(call(TOPICS)).contains("\"" + name, "%RETRY%" + name);
+        assertThat(call(PROGRESS, "topic", "")).contains("\"brokerOffset\":1");
+        assertThat(call(QUERY, "key", "key")).contains("body0");
+        assertRefused("0 messages", QUERY, "key", "key", "endTimestamp", 1);
+        for (int code : List.of(STATUS, CONFIGURATION, CONSUMER_STATUS)) assertRefused("'viewer'", code);
+        for (int code : List.of(RESET, DELETE_GROUP, DELETE_TOPIC))
+            assertRefused("'manage'", code, "group", name, "groupName", name);
+
+        grant("manage");
+        assertRefused("'delete'", DELETE_TOPIC);
+        call(RESET, "group", name, "timestamp", -1, "isForce", false);
+        assertThat(broker.unsettled("topic://" + name)).isOne();
+        call(RESET, "group", name, "timestamp", -1, "isForce", true);
+        assertThat(broker.unsettled("topic://" + name)).isZero();
+        await().untilAsserted(() -> assertThat(broker.items("audit"))
+                .extracting("action", "result")
+                .contains(
+                        tuple("rocketmq.message.query", "refused"),
+                        tuple("rocketmq.message.query", "ok"),
+                        tuple("rocketmq.group.reset", "ok")));
+    }
+
+    @Test
+    void aRefusedDeletionKeepsTheBacklog() throws IOException {
+        grant("all");
+        createBacklog(broker, 2);
+        broker.call("subscription create", "topic", name, "name", "jms");
+        assertRefused("other protocols", DELETE_TOPIC);
+        assertRefused("2 unconsumed messages", DELETE_GROUP, "groupName", name);
+        broker.call("subscription delete", "name", "jms");
+        client.subscribe("*");
+        assertRefused("consumer", DELETE_GROUP, "groupName", name, "cleanOffset", true);
+        assertRefused("consumer", DELETE_TOPIC);
+        assertThat(broker.unsettled("topic://" + name)).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("slow")
+    void aFollowerAndAnotherShardAdministerAllPartitions(@TempDir Path directory) throws Exception {
+        try (var main = AdministeredBroker.leader(directory.resolve("main"), OPEN_PORT);
+                var follower = main.follower(directory.resolve("follower"), OPEN_PORT);
+                var other = main.shard("b", directory.resolve("b"), OPEN_PORT)) {
+            for (AdministeredBroker entrance : List.of(follower, other)) {
+                name = "through" + entrance.port();
+                client.close();
+                client = new RemotingClient(entrance.protocolPort("rocketmq.port"), name, name);
+                administerPartitions(main);
+            }
+        }
+    }
+
+    private void administerPartitions(AdministeredBroker main) throws IOException {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .untilAsserted(() -> main.call("placement set", "pattern", name, "shards", "main,b", "by", "key"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> main.items("placement list").stream().allMatch(rule -> "stable".equals(rule.get("phase"))));
+        call(UPDATE_TOPIC, "writeQueueNums", 16);
+        createBacklog(main, 16);
+        for (String shard : List.of("main", "b"))
+            assertThat(main.items("message find", "key", "key", "shard", shard)).isNotEmpty();
+        assertThat(call(QUERY, "key", "key").split("body", -1)).hasSize(17);
+        assertThat(call(PROGRESS, "topic", "").split("\"brokerOffset\":1", -1)).hasSize(17);
+        call(RESET, "group", name, "timestamp", -1, "isForce", true);
+        assertThat(main.unsettled("topic://" + name)).isZero();
+        call(RESET, "group", name, "timestamp", 0);
+        assertThat(main.unsettled("topic://" + name)).isEqualTo(16);
+        call(DELETE_TOPIC);
+        assertThat(call(TOPICS)).doesNotContain(name);
+        assertThat(main.items("destination settings")).isEmpty();
+    }
+
+    /** Sends one message to each of the first queues. */
+    private void createBacklog(AdministeredBroker on, int queues) throws IOException {
+        call(UPDATE_TOPIC);
+        on.call("subscription create", "topic", name, "name", name + "@" + name, "kind", "group");
+        for (int queue = 0; queue < queues; queue++) {
+            client.call(SEND, "body" + queue, "properties", "KEYS\1key\2", "queueId", queue)
+                    .requireSuccess();
+        }
+    }
+
+    private void grant(String permissions) throws IOException {
+        broker.call("permission grant", "role", "loopback", "permissions", permissions, "pattern", name);
+    }
+
+    private String call(int code, Object... fields) throws IOException {
+        return UTF_8.decode(client.call(code, "", fields).requireSuccess()).toString();
+    }
+
+    private void assertRefused(String reason, int code, Object... fields) {
+        assertThatThrownBy(() -> call(code, fields)).hasMessageContaining(reason);
+    }
+}
