@@ -3,14 +3,19 @@ package org.larchmq.broker.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.TopologyEntry;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.PositionRequest;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Reply;
@@ -25,7 +30,7 @@ import org.larchmq.routing.SlotTable.By;
 class QueueIdsTest {
     private static final String TOPIC = "orders", GROUP = "billing@orders";
 
-    private final SimulatedShards shards = new SimulatedShards(
+    private SimulatedShards shards = new SimulatedShards(
             1, SimulatedBroker.SETTINGS.with(DestinationSettings.ROCKETMQ_QUEUES, "2"), "main", "b");
     private long sequence;
 
@@ -68,6 +73,17 @@ class QueueIdsTest {
 
     private PlacementResult place(String... owners) {
         return shards.await(shards.submit(admin -> admin.set(TOPIC, List.of(owners), By.KEY, false, false)));
+    }
+
+    private void define(String selector, ConsumerRequest.GroupStart start) {
+        var source = new ConsumerRequest.Source(DestinationKind.TOPIC, TOPIC, selector);
+        var terms = ConsumerRequest.Terms.ofGroup(GROUP, start);
+        Reply reply = call(connect("main"), (session, id) -> session.defineSubscription(id, source, terms));
+        assertThat(reply.text()).isEmpty();
+    }
+
+    private void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) shards.advance(1_000);
     }
 
     private void prune() {
@@ -155,9 +171,7 @@ class QueueIdsTest {
     void existingGroupStartsAtTheBeginningOfANewPartition() {
         place("b");
         assertThat(ask("b", new PositionRequest.Open(TOPIC, GROUP)).code()).isEqualTo(ErrorCode.SUBSCRIPTION_UNKNOWN);
-        var source = new ConsumerRequest.Source(DestinationKind.TOPIC, TOPIC, "");
-        var terms = ConsumerRequest.Terms.ofGroup(GROUP, ConsumerRequest.GroupStart.POSITIONS);
-        call(connect("main"), (session, id) -> session.defineSubscription(id, source, terms));
+        define("", ConsumerRequest.GroupStart.POSITIONS);
         assertThat(groupOffset("b", 0)).isEqualTo(PositionRequest.NONE);
         place("main");
         assertThat(send("main", new Draft())).isEqualTo(new PositionAnswer.At(2, 0));
@@ -177,9 +191,9 @@ class QueueIdsTest {
         assertLayout("b", TOPIC, 2, 4);
         shards.crash("main");
         shards.start("main");
-        for (int second = 0; second < 55; second++) shards.advance(1_000);
+        pass(55);
         assertThat(shards.routes().route(TOPIC).owners()).containsExactly("main");
-        for (int second = 0; second < 10; second++) shards.advance(1_000);
+        pass(10);
         assertThat(shards.routes().route(TOPIC).owners()).containsExactly("b");
     }
 
@@ -190,9 +204,46 @@ class QueueIdsTest {
         assertThat(ask("b", new PositionRequest.Open(TOPIC, "")).code()).isEqualTo(ErrorCode.SHARD_UNAVAILABLE);
         assertThat(send("b", new Draft())).isNull();
         shards.start("main");
-        for (int second = 0; second < 5; second++) shards.advance(1_000);
+        pass(5);
         shards.crash("main");
         assertThat(((PositionAnswer.Batch) read("b", 0, 0).answer()).messages()).hasSize(1);
+    }
+
+    @Test
+    void positionsWaitForTheFeatureLevelOfEveryShardAndThenTakeOverItsGroups() {
+        shards = new SimulatedShards(1, SimulatedBroker.SETTINGS, "main");
+        shards.broker("main").limitFeatureLevel(FeatureLevel.V2);
+        shards.start("b");
+        shards.broker("b").limitFeatureLevel(FeatureLevel.V2);
+        pass(5);
+        place("b");
+        define("tag = 'red'", ConsumerRequest.GroupStart.AUTO);
+        send("b", new Draft().tag("red"));
+        shards.broker("main").limitFeatureLevel(FeatureLevel.V3);
+        pass(5);
+        assertThat(shards.broker("main").shard.door().supportsPositions()).isFalse();
+        assertThat(ask("main", new PositionRequest.Open("other", "")).text()).contains("on every shard");
+
+        shards.broker("b").limitFeatureLevel(FeatureLevel.V3);
+        pass(5);
+        assertLayout("b", TOPIC, 8, 8);
+        assertThat(ask("b", new PositionRequest.Open(TOPIC, GROUP)).code()).isEqualTo(ErrorCode.SUBSCRIPTION_UNKNOWN);
+        define("", ConsumerRequest.GroupStart.POSITIONS);
+        send("b", new Draft().tag("blue"));
+        var read = new PositionRequest.Read(TOPIC, GROUP, 0, groupOffset("b", 0), "", true, 10, 1_000, 0);
+        assertThat(((PositionAnswer.Batch) ask("b", read).answer()).messages()).hasSize(2);
+    }
+
+    @Test
+    void layoutFindsATopicOnAnotherShardWhenNoneMayBeCreated() {
+        var declaredOnly = new BrokerSettings.Destinations(false, Map.of(), DestinationRules.NONE);
+        shards = new SimulatedShards(1, SimulatedBroker.SETTINGS.with(declaredOnly), "main", "b");
+        CompletableFuture<Answer> missing = new CompletableFuture<>();
+        shards.broker("b").shard.door().queueLayout(TOPIC, missing::complete);
+        assertThat(new Reply(shards.await(missing)).code()).isEqualTo(ErrorCode.INVALID_DESTINATION);
+        int id = shards.broker("main").shard.state().nextId();
+        shards.broker("main").journal().append(new TopologyEntry.DestinationCreated(id, DestinationKind.TOPIC, TOPIC));
+        assertLayout("b", TOPIC, 8, 8);
     }
 
     @Test
