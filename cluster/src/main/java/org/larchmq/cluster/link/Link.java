@@ -38,6 +38,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     private final String dialed;
     private ChannelHandlerContext context;
     private Card card;
+    private boolean hasBegun;
     private boolean isOver;
     private Future<?> strangerLimit;
 
@@ -68,6 +69,8 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Frames may flow from now on. */
     private void begin() {
+        if (hasBegun) return;
+        hasBegun = true;
         String beforeFrames = context.pipeline().context(cutter).name();
         var silence = new IdleStateHandler(SILENCE_MILLIS, ALIVE_MILLIS, 0, TimeUnit.MILLISECONDS);
         context.pipeline().addBefore(beforeFrames, "silence", silence);
@@ -162,6 +165,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
         if (isOver) return;
+        begin(); // Netty can deliver decrypted bytes without having reported a successful handshake
         FrameType type = FrameType.of(frame.readByte());
         ByteBuffer body = frame.nioBuffer();
         if (type == FrameType.MESSAGE) receive(MessageCodec.decode(body));

@@ -161,7 +161,7 @@ public final class Links implements Peers {
      * @throws IOException when the address cannot be taken
      */
     public int listen(String host, int port, MutualTls mutualTls) throws IOException, InterruptedException {
-        tls = mutualTls;
+        encryptWith(mutualTls);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop, loop)
                 .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -194,6 +194,10 @@ public final class Links implements Peers {
         } catch (TlsException e) {
             LOG.debug("The links keep their certificate", e); // the port for clients reports the same files
         }
+    }
+
+    void encryptWith(MutualTls mutualTls) {
+        tls = mutualTls;
     }
 
     boolean isEncrypted() {

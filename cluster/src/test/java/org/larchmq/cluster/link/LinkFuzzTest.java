@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.tls.SelfSigned;
 
 /** Whatever comes over a link ends that link at worst, never the broker. */
 class LinkFuzzTest {
@@ -83,6 +89,26 @@ class LinkFuzzTest {
         deaf.advanceTimeBy(5, TimeUnit.SECONDS);
         deaf.runPendingTasks();
         assertThat(deaf.isOpen()).isFalse();
+        links.close();
+    }
+
+    @Test
+    void tunnelRequestWithoutAHandshakeEventLeavesTheBrokerRunning(@TempDir Path directory) throws IOException {
+        List<Throwable> failures = new ArrayList<>();
+        EmbeddedChannel channel = new EmbeddedChannel();
+        Links links = new Links(channel.eventLoop(), new Welcoming(), failures::add);
+        links.encryptWith(new MutualTls(SelfSigned.write(directory, List.of("127.0.0.1"), 1), List.of()));
+        var client = new ChannelInboundHandlerAdapter();
+        links.tunnels().admitShards(shard -> true);
+        links.tunnels().serveShards((tunnel, isEncrypted, preamble) -> client);
+        channel.pipeline().addLast(links.pipeline(null)).fireChannelActive();
+
+        ByteBuffer sender = ByteBuffer.allocate(2 * Long.BYTES).putLong(0, 7);
+        channel.pipeline().firstContext().fireChannelRead(Link.frame(FrameType.TUNNEL, sender)); // as if decrypted
+
+        assertThat(failures).isEmpty();
+        assertThat(channel.pipeline().last()).isSameAs(client);
+        channel.finishAndReleaseAll();
         links.close();
     }
 
