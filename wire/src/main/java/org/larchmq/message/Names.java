@@ -9,6 +9,9 @@ public final class Names {
 
     private static final String HALF_A_CHARACTER = "an unpaired surrogate, which cannot be encoded; leave it out";
 
+    /** Followed by a consumer group's name, these name its retry topic and its dead-letter topic. */
+    public static final String RETRY_PREFIX = "%RETRY%", DEAD_LETTER_PREFIX = "%DLQ%";
+
     private Names() {}
 
     /**

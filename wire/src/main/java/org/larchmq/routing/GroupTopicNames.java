@@ -11,7 +11,7 @@ import org.larchmq.message.Trail;
  */
 @NullMarked
 public final class GroupTopicNames {
-    public static final String RETRY = "%RETRY%", DEAD_LETTERS = "%DLQ%";
+    public static final String RETRY = Names.RETRY_PREFIX, DEAD_LETTERS = Names.DEAD_LETTER_PREFIX;
 
     private static final Pattern GROUP = Pattern.compile("[%|\\w.-]+");
 

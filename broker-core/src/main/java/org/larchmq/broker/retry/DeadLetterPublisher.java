@@ -50,7 +50,9 @@ public final class DeadLetterPublisher {
         this.topics = topics;
         this.queueName = queueName;
         this.warnings = new WarningPace(shard.clock());
-        shard.state().deadLetters().onGroupDeadLetter(this::schedule);
+        shard.state().deadLetters().onForwarded(trail -> {
+            if (!GroupTopicNames.deadLetterTopicOf(trail).isEmpty()) schedule();
+        });
     }
 
     /** Takes a recovered or new destination. A broker without RocketMQ clients never scans its queue. */

@@ -121,7 +121,7 @@ public final class RetrySweep {
                 long row = reader.logged(priority).firstUnsettledFrom(progress.nextRows[priority]);
                 if (row >= lane.visibleEnd()) break;
                 if (dispatcher.isAvailable(reader, priority, row, false))
-                    moveIfStranded(new WaitingMessage(reader, priority, row, false));
+                    moveIfStranded(new WaitingMessage(reader, priority, row, false), progress);
                 progress.nextRows[priority] = row + 1;
             }
         }
@@ -132,9 +132,10 @@ public final class RetrySweep {
         return origin != null && dispatcher.consumers(origin) == 0;
     }
 
-    private void moveIfStranded(WaitingMessage retry) {
+    private void moveIfStranded(WaitingMessage retry, Progress progress) {
         StoredPayload stored = dispatcher.forwarder().readIfIntact(retry);
         if (stored == null || !Forwarder.isRetry(retry, stored)) return;
+        progress.hasHadGroup = true;
         Subscription origin = dispatcher.forwarder().retriedFor(retry, stored);
         if (isPulled(origin)) return;
         failures.returnToOrigin(retry, stored);

@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.journal.ForwardEntry.DeadLettersPublished;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Trail;
-import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.store.catalog.CatalogKey;
 
 /**
@@ -22,7 +22,7 @@ public final class DeadLetterProgress implements StatePart {
     private static final int HEAD_RECORD = 31;
 
     private final Map<Integer, DeadLettersPublished> byPriority = new TreeMap<>();
-    private Runnable listener = () -> {};
+    private Consumer<Trail> listener = trail -> {};
     private boolean isChanged;
 
     /** The first row of a lane that has not been examined. */
@@ -31,13 +31,13 @@ public final class DeadLetterProgress implements StatePart {
         return last != null && last.queueId() == queueId ? last.nextRow() : 0;
     }
 
-    /** @param arrived runs while an entry puts a group's dead letter into a queue, and must not append to the log */
-    public void onGroupDeadLetter(Runnable arrived) {
+    /** @param arrived runs while an entry forwards a message to a queue, and must not append to the log */
+    public void onForwarded(Consumer<Trail> arrived) {
         listener = arrived;
     }
 
     void arrived(Trail trail) {
-        if (!GroupTopicNames.deadLetterTopicOf(trail).isEmpty()) listener.run();
+        listener.accept(trail);
     }
 
     void apply(DeadLettersPublished entry) {

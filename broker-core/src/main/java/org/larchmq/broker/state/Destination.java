@@ -11,7 +11,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageRef;
-import org.larchmq.routing.GroupTopicNames;
+import org.larchmq.message.Names;
 
 /** A queue or topic: up to ten lanes (one per JMS priority in use) and the subscriptions on them. Shard thread only. */
 public final class Destination {
@@ -313,12 +313,16 @@ public final class Destination {
 
     /** Whether it is a consumer group's retry topic. */
     public boolean isRetryTopic() {
-        return isGroupTopic() && GroupTopicNames.isRetry(name);
+        return isTopicWithPrefix(Names.RETRY_PREFIX);
     }
 
     /** Whether it is a consumer group's retry topic or dead-letter topic. */
     public boolean isGroupTopic() {
-        return isTopic() && !isPattern() && GroupTopicNames.isGroupTopic(name);
+        return isRetryTopic() || isTopicWithPrefix(Names.DEAD_LETTER_PREFIX);
+    }
+
+    private boolean isTopicWithPrefix(String prefix) {
+        return isTopic() && !isPattern() && name.startsWith(prefix);
     }
 
     public boolean isTraceTopic() {

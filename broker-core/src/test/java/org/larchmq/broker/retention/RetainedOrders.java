@@ -85,7 +85,7 @@ public abstract class RetainedOrders extends OrdersQueue {
         startWith(SimulatedBroker.SETTINGS);
     }
 
-    final void restartWith(BrokerSettings settings) {
+    protected final void restartWith(BrokerSettings settings) {
         broker.stop();
         startWith(settings);
     }

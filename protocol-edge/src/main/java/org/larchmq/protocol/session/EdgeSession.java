@@ -98,6 +98,11 @@ public final class EdgeSession {
         return channel.door().timeMillis();
     }
 
+    /** See {@link BrokerDoor#supportsPositions}. */
+    public boolean supportsPositions() {
+        return channel.door().supportsPositions();
+    }
+
     // ---- destinations
 
     /** Opens a destination for sending, and answers {@link Answer.Opened}. A temporary kind without a name creates one. */

@@ -85,7 +85,7 @@ public final class Subscriber implements EdgeConsumer.Listener {
     private void open(Terms wanted, Consumer<Answer> done) {
         ConsumerRequest.Source source;
         try {
-            source = Topics.source(topic, wanted.filter, deadLetterQueue);
+            source = Topics.source(topic, wanted.filter, deadLetterQueue, session.supportsPositions());
             if (wanted.isBroadcasting() && !source.kind().isTopic())
                 throw new ProtocolException(
                         ErrorCode.UNSUPPORTED, topic + " is a queue and cannot be broadcast; use clustering");

@@ -64,9 +64,10 @@ public final class Topics {
         return GroupTopicNames.subscription(checkName(group), topic);
     }
 
-    /** A group's dead-letter topic is its part of the dead-letter queue. */
-    static ConsumerRequest.Source source(String topic, Filter filter, String deadLetterQueue) {
+    /** Without positions, a group's dead-letter topic is its part of the dead-letter queue. */
+    static ConsumerRequest.Source source(String topic, Filter filter, String deadLetterQueue, boolean supportsPositions) {
         if (checkName(topic).startsWith(DEAD_LETTERS)) {
+            if (supportsPositions) return new ConsumerRequest.Source(DestinationKind.TOPIC, topic, filter.selector());
             String ofGroup = DeliveryProperties.SUBSCRIPTION + " "
                     + Filter.like("", topic.substring(DEAD_LETTERS.length()) + "@", "%");
             return new ConsumerRequest.Source(DestinationKind.QUEUE, deadLetterQueue, filter.selectorWith(ofGroup));

@@ -25,6 +25,8 @@ import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.grpc.GrpcProtocol;
 import org.larchmq.protocol.rocketmq.grpc.RawGrpcClient;
+import org.larchmq.protocol.rocketmq.message.Json;
+import org.larchmq.protocol.rocketmq.message.ProtoMessage;
 import org.larchmq.routing.SlotTable;
 
 /** Topics that are partitioned over two shards. RocketMQ's own clients run in .ci/soak.d/rocketmq-shards. */
@@ -97,8 +99,46 @@ class PartitionedTopicTest {
                 .toList();
     }
 
+    private static void set(String topic, String setting, String value) {
+        ShardedCluster.get(cluster.onShard("main", shard -> shard.administrator().changes().set("topic://" + topic, setting, value)));
+        ShardedCluster.await("the setting on b", () -> cluster.onShard("b", shard -> shard.state().settings().values().containsKey("topic://" + topic)));
+    }
+
+    @Test
+    void deliberateSecondSendFollowsItsOwnQueue() throws IOException {
+        RawRemotingClient producer = remoting("b", "repeated");
+        for (int queue = 0; queue < QUEUES; queue++) {
+            Json unique = send(producer, queue, "m" + queue, Map.of()).fields();
+            Json repeated = send(producer, queue, "same", Map.of()).fields();
+            assertThat(repeated.text("queueId")).isEqualTo(unique.text("queueId"));
+            assertThat(repeated.number("queueOffset", -1)).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"main,b,0", "b,main,1"})
+    void retryAndDeadLetterStayOnTheShardOfTheirMessage(String owner, String proxy, int queue) throws IOException {
+        String topic = "failing-" + owner;
+        new Placements(cluster).set(topic, SlotTable.By.NAME, owner);
+        set(topic, "redelivery.delays", "1ms");
+        RawRemotingClient client = remoting(proxy, topic).subscribe("*");
+        var received = client.pull((int) send(client, 0, owner, Map.of()).fields().number("queueId", -1), 0);
+        for (String next : List.of("%RETRY%group", "%DLQ%group")) {
+            var fields = Map.of("group", "group", "originTopic", topic, "offset", received.token(), "maxReconsumeTimes", 1);
+            assertThat(client.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields).code()).isZero();
+            received = remoting(proxy, next).subscribe("*").pull(queue, 0);
+            assertThat(received.body()).isEqualTo(owner);
+        }
+        assertThat(received.reconsumeTimes()).isEqualTo(2);
+        RawGrpcClient otherGroup = new RawGrpcClient(connect(proxy, "grpc"), "%DLQ%group");
+        ProtoMessage deadLetter = otherGroup.receive("");
+        assertThat(deadLetter.string(4)).isEqualTo(owner);
+        otherGroup.acknowledge(deadLetter);
+    }
+
     @Test
     void lateGroupGetsEachMessageOnceDespiteResendsOnOtherQueues() throws IOException {
+        set("resent", "deduplication.rocketmqResends", "true");
         for (int attempt = 0; attempt < QUEUES; attempt++) {
             RawRemotingClient producer = remoting("b", "resent");
             for (int i = 0; i < QUEUES; i++) send(producer, (i + attempt) % QUEUES, "m" + i, Map.of());
@@ -161,8 +201,9 @@ class PartitionedTopicTest {
         client.subscribe("new").tryPull(0);
 
         new Placements(cluster).set(topic, SlotTable.By.NAME, to);
-        for (String tag : List.of("old", "new")) client.send(tag, Map.of("TAGS", tag));
+        send(client, 0, "old", Map.of("TAGS", "old"));
+        long queue = send(client, 0, "new", Map.of("TAGS", "new")).fields().number("queueId", -1);
 
-        assertThat(client.pull(0).body()).isEqualTo("new");
+        assertThat(client.pull((int) queue, 0).body()).isEqualTo("new");
     }
 }

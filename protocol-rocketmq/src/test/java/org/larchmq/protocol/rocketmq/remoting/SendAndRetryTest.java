@@ -1,0 +1,84 @@
+package org.larchmq.protocol.rocketmq.remoting;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.protocol.rocketmq.RocketBroker;
+import org.larchmq.protocol.rocketmq.grpc.RawGrpcClient;
+import org.larchmq.protocol.rocketmq.message.ProtoWriter;
+
+class SendAndRetryTest extends RocketBroker {
+    private static long offsetOfSend(RawRemotingClient client, String properties) {
+        Command response = client.call(RequestCode.SEND_MESSAGE, Map.of("properties", properties.replace('=', '\1').replace(',', '\2')));
+        assertThat(response.fields().text("MSG_REGION")).isEqualTo("DefaultRegion");
+        return response.fields().number("queueOffset", 0);
+    }
+
+    private void set(String setting, String value) {
+        broker.inspection().administrator().orElseThrow().submit(admin -> admin.changes().set("topic://" + topic, setting, value)).join();
+    }
+
+    private RawRemotingClient consumerOf(String name) throws IOException {
+        return new RawRemotingClient(connect("rocketmq"), name).subscribe("*");
+    }
+
+    @Test
+    void repeatedMessageIsStoredUnlessItsTopicDeduplicatesResends() throws IOException {
+        RawRemotingClient client = remoting();
+        assertThat(Stream.of("UNIQ_KEY=1", "UNIQ_KEY=1").map(each -> offsetOfSend(client, each))).containsExactly(0L, 1L);
+        set("deduplication.rocketmqResends", "true");
+        assertThat(Stream.of("UNIQ_KEY=2,a=x,b=y", "b=y,a=x,UNIQ_KEY=2", "UNIQ_KEY=2,a=y,b=x").map(each -> offsetOfSend(client, each)))
+                .containsExactly(2L, -1L, 3L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JAVA,1", "CPP,2"})
+    void grpcResendIsDroppedOnlyIfTheSdkCannotReuseAnId(String language, int stored) throws IOException {
+        topic += language;
+        set("rocketmq.queues", "1");
+        RawGrpcClient producer = grpc().with("x-mq-language", language);
+        for (int i = 0; i < 2; i++) producer.send("same", Map.of(), new ProtoWriter().string(3, "ID1"));
+        assertThat(offsetOfSend(remoting(), "")).isEqualTo(stored);
+    }
+
+    @Test
+    void largeMessageIsRetriedAndDeadLetteredThroughOtherConnections() throws Exception {
+        JMSContext jms = jms();
+        JMSConsumer wildcard = jms.createConsumer(jms.createTopic("#"));
+        String body = "x".repeat(3 << 20);
+        RawRemotingClient consumer = consumerOf(topic);
+        consumer.send(body, Map.of("UNIQ_KEY", "A1"));
+        long position = consumer.pull(0).token();
+        for (String id : List.of("other", "A1")) {
+            var fields = Map.of("group", "group", "originTopic", topic, "offset", position, "originMsgId", id);
+            assertThat(remoting().call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields).code() == 0).isEqualTo(id.equals("A1"));
+        }
+        var retry = consumerOf("%RETRY%group").pull(0);
+        assertThat(retry.reconsumeTimes()).isOne();
+        assertThat(retry.properties()).containsEntry("RETRY_TOPIC", topic).containsEntry("ORIGIN_MESSAGE_ID", "A1");
+
+        var copy = Map.of(
+                "topic", "%RETRY%group",
+                "producerGroup", "CLIENT_INNER_PRODUCER",
+                "reconsumeTimes", 21,
+                "maxReconsumeTimes", 20,
+                "properties", RemotingMessages.formatProperties(retry.properties()));
+        assertThat(remoting().call(RequestCode.SEND_MESSAGE, copy, "changed".getBytes(UTF_8)).code()).isZero();
+        var deadLetter = consumerOf("%DLQ%group").pull(0);
+        assertThat(deadLetter.reconsumeTimes()).isEqualTo(21);
+        assertThat(deadLetter.body().equals(body)).as("has the stored body").isTrue();
+
+        consumer.send("last", Map.of("UNIQ_KEY", "A2"));
+        assertThat(wildcard.receive(SOON).getJMSMessageID()).isEqualTo("ID:A1");
+        assertThat(wildcard.receive(SOON).getJMSMessageID()).isEqualTo("ID:A2");
+    }
+}
