@@ -20,6 +20,7 @@ import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.compression.CompressionType;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.header.PopMessageRequestHeader;
@@ -137,6 +138,8 @@ public final class MigrationLoad implements TransactionListener {
     private void consume(String group) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
         consumer.setNamesrvAddr(nameServer);
+        consumer.setInstanceName("application"); // inherits the queue locks that its predecessor has left
+        if (isLoad) consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeThreadMin(6);
         consumer.setMqClientApiTimeout(TIMEOUT_MILLIS);
         consumer.setPersistConsumerOffsetInterval(1_000);

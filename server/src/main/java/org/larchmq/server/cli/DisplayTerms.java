@@ -14,7 +14,6 @@ import org.jspecify.annotations.NullMarked;
 final class DisplayTerms {
     private static final Map<String, String> LABELS = Map.ofEntries(
             entry("atMost", "maximum"),
-            entry("backlogInRocketmq", "backlog in RocketMQ"),
             entry("behindBytes", "lag"),
             entry("consumedPerSecond", "consumed/s"),
             entry("cut", "truncated"),
@@ -26,7 +25,6 @@ final class DisplayTerms {
             entry("heldOrBlockedKeys", "assigned or blocked message groups"),
             entry("holder", "owner"),
             entry("inPerSecond", "in/s"),
-            entry("inRocketmq", "in RocketMQ"),
             entry("keptBy", "log segments pinned by"),
             entry("keyWarning", "message group warning"),
             entry("lagSeconds", "lag time"),
