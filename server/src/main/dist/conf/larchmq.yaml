@@ -93,6 +93,10 @@ rocketmq:
   ## Largest body or batch from a RocketMQ client, uncompressed; at most 15MiB.
   # maxBody: 4MiB
 
+  ## The broker name that RocketMQ remoting clients see; the same on all brokers. Offsets that
+  ## clients store themselves refer to it.
+  # brokerName: larchmq
+
 tls:
   ## The broker's certificate chain, leaf first: PEM, DER, PKCS#7, PKCS12 or JKS. Relative paths of
   ## TLS files are resolved against the data directory. A replaced file applies to new connections

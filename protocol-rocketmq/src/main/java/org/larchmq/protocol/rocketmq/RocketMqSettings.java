@@ -10,15 +10,23 @@ import org.larchmq.protocol.rocketmq.message.RocketMessage;
  * @param advertise {@code host} or {@code host:port} for remoting routes; empty for the address that the client has dialled
  * @param queues how many queues remoting clients see in each topic
  * @param deadLetterQueue the queue that {@code %DLQ%} topics read
+ * @param brokerName the name that remoting routes give to the only broker
  */
 @NullMarked
-public record RocketMqSettings(String advertise, int queues, int maxBodyBytes, String deadLetterQueue) {
+public record RocketMqSettings(String advertise, int queues, int maxBodyBytes, String deadLetterQueue, String brokerName) {
     public static final RocketMqSettings DEFAULT = new RocketMqSettings("", 8, 4 << 20, "DLQ");
 
-    /** The names that routes give to the only cluster and broker. */
+    /** The name of the only cluster, and the default name of its only broker. */
     public static final String CLUSTER_NAME = "DefaultCluster", BROKER_NAME = "larchmq";
 
+    public RocketMqSettings(String advertise, int queues, int maxBodyBytes, String deadLetterQueue) {
+        this(advertise, queues, maxBodyBytes, deadLetterQueue, BROKER_NAME);
+    }
+
     public RocketMqSettings {
+        if (!brokerName.matches("[\\w.-]{1,127}"))
+            throw new IllegalArgumentException(
+                    "rocketmq.brokerName must have 1 to 127 letters, digits or characters of '_.-'");
         if (!advertise.matches("|([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?"))
             throw new IllegalArgumentException("rocketmq.advertise must be HOST or HOST:PORT, is '" + advertise + "'");
         if (queues < 1 || queues > 64)

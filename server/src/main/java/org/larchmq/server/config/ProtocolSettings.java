@@ -29,6 +29,12 @@ final class ProtocolSettings {
             "",
             DestinationSettings.ROCKETMQ_QUEUES.defaultText(),
             DestinationSettings.ROCKETMQ_QUEUES.meaning());
+    private static final SettingKey BROKER_NAME = new SettingKey(
+            "rocketmq.brokerName",
+            SettingType.TEXT,
+            "",
+            RocketMqSettings.BROKER_NAME,
+            "The broker name that RocketMQ remoting clients see; the same on all brokers. Offsets that clients store themselves refer to it.");
     private static final SettingKey MAX_BODY = new SettingKey(
             "rocketmq.maxBody",
             SettingType.SIZE,
@@ -93,7 +99,7 @@ final class ProtocolSettings {
     static List<SettingKey> keys() {
         List<SettingKey> keys = new ArrayList<>(List.of(ENABLED));
         for (Registration row : REGISTERED) keys.addAll(List.of(row.plain.key, row.tls.key));
-        keys.addAll(List.of(ADVERTISE, QUEUES, MAX_BODY));
+        keys.addAll(List.of(ADVERTISE, QUEUES, MAX_BODY, BROKER_NAME));
         return keys;
     }
 
@@ -134,7 +140,8 @@ final class ProtocolSettings {
                 saturate(values.apply(QUEUES)),
                 saturate(values.apply(MAX_BODY)),
                 deadLetters.read((String)
-                        values.apply(SettingKeys.find(deadLetters.name()).orElseThrow())));
+                        values.apply(SettingKeys.find(deadLetters.name()).orElseThrow())),
+                (String) values.apply(BROKER_NAME));
     }
 
     private static List<String> enabled(String text) {

@@ -79,6 +79,9 @@ class RocketMqImportTest {
         assertThat(backlog(broker, "billing", "orders", 0)).containsExactly("1698 m698", "1699 m699");
         assertThat(backlog(broker, "billing", "orders", 1)).containsExactly("0 " + large);
         assertThat(call(broker, 30, "billing", "orders", 2, 0).fields().text("offset")).isEqualTo("77");
+        assertThat(UTF_8.decode(call(broker, 105, "", "orders", 0, 0).body()).toString())
+                .contains("\"brokerName\":\"a\"", "\"writeQueueNums\":3")
+                .doesNotContain("larchmq");
         PulledMessage oldest = pull(broker, "reader", "orders", 0, 1000).get(0);
         assertThat(oldest.storedMillis()).isEqualTo(TEN_DAYS_AGO);
         assertThat(oldest.properties()).containsEntry("TAGS", "t");
@@ -196,7 +199,7 @@ class RocketMqImportTest {
     }
 
     private static AdministeredBroker start(String name) throws Exception {
-        return new AdministeredBroker(directory.resolve(name), "rocketmq.port=0").start();
+        return new AdministeredBroker(directory.resolve(name), "rocketmq.port=0", "rocketmq.brokerName=a").start();
     }
 
     private void fillWithFailures(String topic, String group) throws IOException {

@@ -77,6 +77,7 @@ class ConfigurationTest {
                 "rocketmq.grpcTlsPort",
                 "84"));
         texts.putAll(Map.of("rocketmq.advertise", "mq:85", "rocketmq.queues", "4", "rocketmq.maxBody", "1MiB"));
+        texts.put("rocketmq.brokerName", "broker-a");
         texts.put("tls.certificate", "/certificate.pem");
         texts.put("tls.key", "/key.pem");
         texts.put("tls.keyPasswordFile", "/password");

@@ -137,9 +137,14 @@ public final class Publisher {
         });
     }
 
-    /** The remoting client parses a handle, so it has RocketMQ's layout, with our id in place of the timestamp. */
+    /** For gRPC clients, which do not look into a handle. */
     public static String recallHandle(String topic, MessageId id, String uniqueKey) {
-        String fields = String.join(" ", "v1", topic, RocketMqSettings.BROKER_NAME, id.toString(), uniqueKey);
+        return recallHandle(RocketMqSettings.BROKER_NAME, topic, id, uniqueKey);
+    }
+
+    /** The remoting client parses a handle, so it has RocketMQ's layout, with our id in place of the timestamp. */
+    public static String recallHandle(String brokerName, String topic, MessageId id, String uniqueKey) {
+        String fields = String.join(" ", "v1", topic, brokerName, id.toString(), uniqueKey);
         return Base64.getUrlEncoder().encodeToString(fields.getBytes(UTF_8));
     }
 

@@ -76,7 +76,7 @@ final class AdminRequests {
             RocketMqSettings settings,
             CommandWriter out,
             AdminServices services) {
-        String brokerName = RocketMqSettings.BROKER_NAME;
+        String brokerName = settings.brokerName();
         this.connection = connection;
         this.out = out;
         this.services = services;

@@ -16,7 +16,7 @@ import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 
 /** Describes a cluster of one broker, which has every topic, at the address that the client can reach. */
 @NullMarked
-record NameServer(String address, int queues) {
+record NameServer(String address, int queues, String brokerName) {
     private static final int READ_WRITE = 6;
     private static final String MASTER_ID = "0";
     /** Producers ask for the first in place of a missing topic. Tools and responders find the broker with the others. */
@@ -28,7 +28,7 @@ record NameServer(String address, int queues) {
         if (address.isEmpty())
             address = NetUtil.toSocketAddressString(dialled.getAddress().getHostAddress(), dialled.getPort());
         else if (!address.matches(".*:\\d+")) address += ":" + dialled.getPort();
-        return new NameServer(address, settings.queues());
+        return new NameServer(address, settings.queues(), settings.brokerName());
     }
 
     void route(String topic, EdgeConnection connection, Response response) {
@@ -53,7 +53,7 @@ record NameServer(String address, int queues) {
                 "queueDatas",
                 List.of(Map.of(
                         "brokerName",
-                        RocketMqSettings.BROKER_NAME,
+                        brokerName,
                         "perm",
                         perm,
                         "readQueueNums",
@@ -67,9 +67,9 @@ record NameServer(String address, int queues) {
     Map<String, ?> cluster() {
         return Map.of(
                 "brokerAddrTable",
-                Map.of(RocketMqSettings.BROKER_NAME, broker()),
+                Map.of(brokerName, broker()),
                 "clusterAddrTable",
-                Map.of(RocketMqSettings.CLUSTER_NAME, List.of(RocketMqSettings.BROKER_NAME)));
+                Map.of(RocketMqSettings.CLUSTER_NAME, List.of(brokerName)));
     }
 
     private Map<String, ?> broker() {
@@ -77,7 +77,7 @@ record NameServer(String address, int queues) {
                 "cluster",
                 RocketMqSettings.CLUSTER_NAME,
                 "brokerName",
-                RocketMqSettings.BROKER_NAME,
+                brokerName,
                 "brokerAddrs",
                 Map.of(MASTER_ID, address));
     }

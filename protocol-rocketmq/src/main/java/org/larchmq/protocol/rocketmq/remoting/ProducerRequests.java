@@ -35,6 +35,7 @@ final class ProducerRequests {
 
     private final EdgeSession session;
     private final int maxBodyBytes;
+    private final String brokerName;
     private final CommandWriter out;
     private final InetSocketAddress storeHost;
     private final String storeHostHex;
@@ -46,6 +47,7 @@ final class ProducerRequests {
     ProducerRequests(EdgeConnection connection, EdgeSession session, RocketMqSettings settings, CommandWriter out) {
         this.session = session;
         this.maxBodyBytes = settings.maxBodyBytes();
+        this.brokerName = settings.brokerName();
         this.out = out;
         this.storeHost = connection.route().dialled();
         this.storeHostHex = HEX.formatHex(storeHost.getAddress().getAddress()) + HEX.toHexDigits(storeHost.getPort());
@@ -98,7 +100,7 @@ final class ProducerRequests {
             fields.put(SystemProperties.REGION, SystemProperties.DEFAULT_REGION);
             fields.put(SystemProperties.TRACE_ON, "true");
             if (isTransactional) fields.put("transactionId", uniqueKey);
-            if (isDelayed) fields.put("recallHandle", Publisher.recallHandle(topic, id, uniqueKey));
+            if (isDelayed) fields.put("recallHandle", Publisher.recallHandle(brokerName, topic, id, uniqueKey));
             response.succeed(fields);
         };
     }
@@ -144,7 +146,7 @@ final class ProducerRequests {
                         "topic",
                         topic,
                         "bname",
-                        RocketMqSettings.BROKER_NAME,
+                        brokerName,
                         "tranStateTableOffset",
                         id.sequence(),
                         "commitLogOffset",

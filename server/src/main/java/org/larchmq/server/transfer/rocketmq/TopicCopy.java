@@ -4,6 +4,7 @@ import static org.larchmq.broker.settings.DestinationSettings.RETENTION_TIME;
 import static org.larchmq.broker.settings.DestinationSettings.ROCKETMQ_QUEUES;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -104,10 +105,10 @@ final class TopicCopy {
     /** RocketMQ deletes only whole files, so its messages can be months old. Consumers without a group still need them. */
     private void retainFrom(long oldestMillis) throws IOException {
         long ageMillis = System.currentTimeMillis() - oldestMillis;
-        if (ageMillis < DEFAULT_RETENTION_DAYS * DAY_MILLIS) return;
         SettingView current = target.setting(RETENTION_TIME);
-        String found = name + " has messages that are " + ageMillis / DAY_MILLIS + " days old";
+        String found = name + " has messages from " + Instant.ofEpochMilli(oldestMillis);
         if (current.origin().startsWith("default")) {
+            if (ageMillis < DEFAULT_RETENTION_DAYS * DAY_MILLIS) return;
             String wanted = (ageMillis / DAY_MILLIS + 1 + DEFAULT_RETENTION_DAYS) + "d";
             notices.accept(found + ", so it gets retention.time=" + wanted
                     + ". To return to the default later, run 'larchmq destination unset topic://" + name
