@@ -85,7 +85,8 @@ final class OrderlyPuller extends RoutedClient {
 
     private void answered(Progress queue, PositionRequest request, Reply reply) {
         queue.link = null;
-        if (!succeeded(reply.code(), ErrorCode.STALE_ROUTE, ErrorCode.SHARD_UNAVAILABLE)) return;
+        if (reply.code() == ErrorCode.STALE_ROUTE || reply.code() == ErrorCode.SHARD_UNAVAILABLE) return;
+        assertThat(reply.text()).as("lost or refused: %s", request).isEmpty();
         if (reply.answer() instanceof PositionAnswer.Queues all) {
             if (request.queue() >= all.ranges().size()) return;
             PositionAnswer.Range range = all.ranges().get(request.queue());
