@@ -54,13 +54,14 @@ public final class QueueAssigner {
         this.published = published;
         this.unassigned = shard.state().positions().unassigned();
         this.retry = new Alarm(shard.loop(), shard.clock()::nanoTime, RETRY_MILLIS, shard.cycle()::schedule);
+        // a session may open before begin()
+        for (Destination destination : shard.state().destinations()) {
+            if (destination.positions() != null) destination.positions().publication().run();
+        }
     }
 
     /** Continues with what recovery has found. */
     public void begin() {
-        for (Destination destination : shard.state().destinations()) {
-            if (destination.positions() != null) destination.positions().publication().run();
-        }
         if (!unassigned.isEmpty()) shard.cycle().schedule();
     }
 
