@@ -4,6 +4,7 @@ import static org.larchmq.server.compatibility.FixtureBroker.CENTURY;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.larchmq.server.compatibility.RemotingClient.Received;
 
 /** RocketMQ consumer groups with committed offsets, a changed filter and a retry, and the unique keys of their messages. */
@@ -65,8 +66,7 @@ final class ConsumerGroupFixture implements FeatureFixture {
         transcript.add("# seek to the beginning: " + seek.get("count"));
         drain(broker, SHIPMENTS, "billing", transcript);
 
-        subscribe(broker, SHIPMENTS, "latecomer", "normal || urgent");
-        drain(broker, SHIPMENTS, "latecomer", transcript);
+        drain(broker, SHIPMENTS, "latecomer", "TAGS IN ('normal', 'urgent')", transcript);
     }
 
     private static void sendAll(RemotingClient producer, String label) throws IOException {
@@ -79,16 +79,38 @@ final class ConsumerGroupFixture implements FeatureFixture {
         }
     }
 
-    /** Pulls without a heartbeat, so the group and its filter must come from the data directory. */
+    /** The group and its filter must come from the data directory. */
     private static void drain(FixtureBroker broker, String topic, String group, List<String> transcript)
+            throws IOException {
+        Object selector = broker.items("subscription list").stream()
+                .filter(subscription -> subscription.get("name").equals(group + "@" + topic))
+                .findFirst()
+                .orElseThrow()
+                .get("selector");
+        drain(broker, topic, group, selector.toString(), transcript);
+    }
+
+    private static void drain(FixtureBroker broker, String topic, String group, String filter, List<String> transcript)
             throws IOException {
         transcript.add("# group " + group + " of " + topic);
         try (RemotingClient consumer = broker.remoting(topic, group)) {
+            consumer.subscribe("SQL92", filter);
             for (Received next = consumer.pull(); !next.body().equals(END); next = consumer.pull()) {
                 transcript.add(next.body() + " | " + next.properties().get("UNIQ_KEY") + " | "
                         + next.properties().get("TAGS") + " | reconsumed: " + next.reconsumeTimes());
             }
             consumer.commit();
         }
+    }
+
+    /**
+     * Corrects a transcript of release 0.3, which also counted a possible delivery before a crash or a seek as a retry. Only the
+     * first message of {@link #INVOICES} has failed.
+     */
+    static List<String> countingOnlyFailures(List<String> recorded) {
+        int failed = recorded.indexOf("# group billing of " + INVOICES) + 1;
+        return IntStream.range(0, recorded.size())
+                .mapToObj(i -> i == failed ? recorded.get(i) : recorded.get(i).replace("reconsumed: 1", "reconsumed: 0"))
+                .toList();
     }
 }

@@ -100,6 +100,7 @@ class Release03DataTest {
     private static void assertWhole(String fixture, AdministeredBroker broker) throws Exception {
         Fixtures.assertContents(fixture, broker);
         assertThat(FeatureFixture.transcript(Fixtures.clientView(broker), fixture.endsWith("shards")))
-                .containsExactlyElementsOf(Files.readAllLines(Fixtures.RELEASES.resolve(fixture + "-features.txt")));
+                .containsExactlyElementsOf(ConsumerGroupFixture.countingOnlyFailures(
+                        Files.readAllLines(Fixtures.RELEASES.resolve(fixture + "-features.txt"))));
     }
 }

@@ -18,7 +18,7 @@ import org.larchmq.server.json.Json;
 /** A producer and push consumer of RocketMQ's remoting protocol, for one topic and group. It shares no codec with the broker. */
 final class RemotingClient implements AutoCloseable {
     private static final int SEND = 10, PULL = 11, COMMIT = 15, HEARTBEAT = 34, SEND_BACK = 36;
-    private static final int SUCCESS = 0, PULL_NOT_FOUND = 19;
+    private static final int SUCCESS = 0, PULL_NOT_FOUND = 19, PULL_OFFSET_MOVED = 21;
     private static final int RESPONSE_FLAG = 1, SUSPEND_FLAG = 2;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** Positions in a pulled message whose addresses are IPv4. */
@@ -31,7 +31,7 @@ final class RemotingClient implements AutoCloseable {
 
     record Received(String body, Map<String, String> properties, int reconsumeTimes, long commitLogOffset) {}
 
-    record Response(long code, Object remark, ByteBuffer body) {
+    record Response(long code, Object remark, Map<?, ?> fields, ByteBuffer body) {
         ByteBuffer requireSuccess() throws IOException {
             if (code != SUCCESS) throw new IOException("response code " + code + ": " + remark);
             return body;
@@ -56,18 +56,22 @@ final class RemotingClient implements AutoCloseable {
 
     /** Creates the group at the first retained message, or changes its filter. */
     void subscribe(String tags) throws IOException {
+        subscribe("TAG", tags);
+    }
+
+    void subscribe(String type, String expression) throws IOException {
         var consumer = Json.of(
                 "groupName",
                 group,
                 "consumeFromWhere",
                 "CONSUME_FROM_FIRST_OFFSET",
                 "subscriptionDataSet",
-                List.of(Json.of("topic", topic, "subString", tags)));
+                List.of(Json.of("topic", topic, "expressionType", type, "subString", expression)));
         call(HEARTBEAT, Json.text(Json.of("clientID", "fixture", "consumerDataSet", List.of(consumer))))
                 .requireSuccess();
     }
 
-    /** Without {@link #subscribe} this needs an existing group, and uses the filter that the broker has stored. */
+    /** Starts at offset 0, like a client from before the upgrade, and follows the broker to the group's offset. */
     Received pull() throws IOException {
         Instant deadline = Instant.now().plus(TIMEOUT);
         Response response;
@@ -83,9 +87,11 @@ final class RemotingClient implements AutoCloseable {
                     SUSPEND_FLAG,
                     "suspendTimeoutMillis",
                     1_000);
-        } while (response.code == PULL_NOT_FOUND && Instant.now().isBefore(deadline));
+            if (response.fields.get("nextBeginOffset") instanceof String next) nextOffset = Long.parseLong(next);
+        } while (response.code >= PULL_NOT_FOUND
+                && response.code <= PULL_OFFSET_MOVED
+                && Instant.now().isBefore(deadline));
         ByteBuffer message = response.requireSuccess().position(BODY_AT);
-        nextOffset++;
         String body = text(message, message.getInt());
         text(message, message.get()); // the topic
         Map<String, String> properties = new TreeMap<>();
@@ -124,7 +130,7 @@ final class RemotingClient implements AutoCloseable {
             Map<String, Object> response = Json.readObject(in.readNBytes(headerBytes));
             byte[] rest = in.readNBytes(frameBytes - Integer.BYTES - headerBytes);
             if (((Long) response.get("flag") & RESPONSE_FLAG) != 0)
-                return new Response((Long) response.get("code"), response.get("remark"), ByteBuffer.wrap(rest));
+                return new Response((Long) response.get("code"), response.get("remark"), (Map<?, ?>) response.get("extFields"), ByteBuffer.wrap(rest));
         }
     }
 

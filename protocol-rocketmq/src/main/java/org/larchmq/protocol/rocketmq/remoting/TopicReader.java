@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.message.ErrorCode;
@@ -183,8 +184,8 @@ final class TopicReader {
             skip.run();
             return;
         }
-        String reason = "cannot be converted for RocketMQ: " + why;
-        var fail = PositionRequest.Fail.deadLetter(topic, subscription, queueId, offset, reason);
+        var outcome = new OnReturn(OnReturn.AS_SET, "cannot be delivered over " + connection.protocol(), why);
+        var fail = new PositionRequest.Fail(topic, subscription, queueId, offset, "", 0, 0, outcome);
         session.request((broker, id) -> broker.positions(id, fail), answer -> {
             if (answer instanceof Answer.Refused refused && refused.code() != ErrorCode.SUBSCRIPTION_UNKNOWN)
                 reply.refuse(refused);
