@@ -536,6 +536,10 @@ public final class OpenSession implements BrokerSession {
         return consumers;
     }
 
+    public SessionGroups groups() {
+        return groups;
+    }
+
     public SessionTransactions transactions() {
         return transactions;
     }

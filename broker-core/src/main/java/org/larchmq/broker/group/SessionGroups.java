@@ -33,7 +33,7 @@ public final class SessionGroups {
     /** What the session has in one group. */
     private static final class Participation {
         int watchRequestId;
-        int consumers;
+        List<GroupMember.Subscription> consumers = List.of();
         int sizeKib = 1;
     }
 
@@ -94,13 +94,14 @@ public final class SessionGroups {
             return;
         }
         Participation own = participate(group);
-        int consumers = (int) member.applicationSubscriptions().stream()
+        List<GroupMember.Subscription> consumers = member.applicationSubscriptions().stream()
                 .filter(each -> each.kind().isTopic()) // a queue has an ordinary consumer, which is counted
-                .count();
-        if (consumers > own.consumers) guard.checkRoom(UserLimit.CONSUMERS, consumers - own.consumers - 1L);
+                .toList();
+        int added = consumers.size() - own.consumers.size();
+        if (added > 0) guard.checkRoom(UserLimit.CONSUMERS, added - 1L);
         int memberKib = 1 + (int) (member.sizeBytes() >> 10);
         reserve(memberKib - own.sizeKib);
-        guard.count(UserLimit.CONSUMERS, consumers - own.consumers);
+        guard.count(UserLimit.CONSUMERS, added);
         own.sizeKib = memberKib;
         own.consumers = consumers;
         registry.join(group, this, member);
@@ -121,6 +122,11 @@ public final class SessionGroups {
                 : guard.allows(Permission.CONSUME, subscription.kind(), subscription.name());
     }
 
+    /** The topic subscriptions of the session's members, each of which counts as a consumer. */
+    public List<GroupMember.Subscription> consumers() {
+        return groups.values().stream().flatMap(own -> own.consumers.stream()).toList();
+    }
+
     boolean reads(GroupMember member, String topic) {
         if (member.isBroadcasting()) return false;
         return member.subscriptions().isEmpty()
@@ -134,7 +140,7 @@ public final class SessionGroups {
         Participation own = groups.remove(group);
         if (own == null) return;
         sizeKib -= own.sizeKib;
-        guard.count(UserLimit.CONSUMERS, -own.consumers);
+        guard.count(UserLimit.CONSUMERS, -own.consumers.size());
     }
 
     private void watch(int requestId, GroupRequest.Watch watch) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Dispatcher;
@@ -16,6 +17,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.GroupMember;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.session.Views.ConnectionView;
 import org.larchmq.broker.session.Views.ConsumerView;
@@ -284,7 +286,7 @@ public final class Listings {
                 client.caller().address(),
                 client.product(),
                 client.sent(),
-                session.consumers().all().size(),
+                session.consumers().all().size() + session.groups().consumers().size(),
                 session.consumers().browsers(),
                 session.transactions().open().size(),
                 session.transactions().share().messages(),
@@ -292,25 +294,39 @@ public final class Listings {
                 client.protocol());
     }
 
-    private record Owned(Client client, Consumer consumer) {}
+    private record Owned(Client client, int id, Destination from, Supplier<ConsumerView> view) {}
 
     /** @param connection 0 for all */
     public CompletableFuture<Page<ConsumerView>> consumers(Filter filter, long connection, String after, int limit) {
         Ranking<Owned> ranking = new Ranking<>(after, limit);
         List<OpenSession> chosen = connection == 0 ? List.copyOf(sessions.all()) : List.of(sessions.find(connection));
-        Iterator<Owned> all = chosen.stream()
-                .flatMap(session -> session.consumers().all().stream().map(each -> new Owned(session.client(), each)))
-                .iterator();
+        Iterator<Owned> all =
+                chosen.stream().flatMap(session -> consumersOf(session).stream()).iterator();
         return slices.each(all, each -> {
-                    Destination from = each.consumer.feed().subscription().destination();
-                    if (each.consumer.isClosed() || !filter.accepts(from.isTopic(), from.name())) return;
+                    if (!filter.accepts(each.from.isTopic(), each.from.name())) return;
                     ranking.offer(
-                            0,
-                            from.name(),
-                            each.client.number() << 32 | Integer.toUnsignedLong(each.consumer.id()),
-                            each);
+                            0, each.from.name(), each.client.number() << 32 | Integer.toUnsignedLong(each.id), each);
                 })
-                .thenCompose(done -> describe(ranking, each -> view(each.client, each.consumer)));
+                .thenCompose(done -> describe(ranking, each -> each.view.get()));
+    }
+
+    /** Consumers that read by position hold no messages, and get negative ids. */
+    private List<Owned> consumersOf(OpenSession session) {
+        Client client = session.client();
+        List<Owned> open = new ArrayList<>();
+        for (Consumer each : session.consumers().all()) {
+            Destination from = each.feed().subscription().destination();
+            if (!each.isClosed()) open.add(new Owned(client, each.id(), from, () -> view(client, each)));
+        }
+        int id = 0;
+        for (GroupMember.Subscription each : session.groups().consumers()) {
+            Destination topic = state.find(true, each.name());
+            if (topic == null) continue;
+            var view = new ConsumerView(
+                    address(topic), client.number(), client.user(), client.clientId(), 0, 0, each.filter());
+            open.add(new Owned(client, --id, topic, () -> view));
+        }
+        return open;
     }
 
     private static ConsumerView view(Client client, Consumer consumer) {

@@ -100,12 +100,7 @@ public sealed interface PositionRequest {
             int attempts,
             int maxDeliveries,
             OnReturn outcome)
-            implements PositionRequest {
-        /** Dead-letters the message whatever attempts are left. */
-        public static Fail deadLetter(String topic, String group, int queue, long offset, String reason) {
-            return new Fail(topic, group, queue, offset, "", 0, 0, new OnReturn(OnReturn.AS_SET, reason, ""));
-        }
-    }
+            implements PositionRequest {}
 
     /** How a {@link Commit} may move an offset. Moving back is refused while the group has consumers that acknowledge messages. */
     enum CommitMode {

@@ -169,6 +169,11 @@ public final class EdgeConnection implements ClientConnection, SessionHost {
         return endpoint;
     }
 
+    /** See {@link BrokerDoor#supportsPositions}. */
+    public boolean supportsPositions() {
+        return requireNonNull(door).supportsPositions();
+    }
+
     /** See {@link BrokerDoor#queueLayout}. The callback may run within this call, but never inside the core. */
     public void queueLayout(String topic, Consumer<Answer> done) {
         checkConnectionLimit();

@@ -30,7 +30,7 @@ final class GroupRouter {
     }
 
     private void send(String shard, GroupRequest request, Consumer<Answer> done) {
-        links.to(shard).request((broker, id) -> broker.groups(id, request), done);
+        links.to(shard).query((broker, id) -> broker.groups(id, request), done);
     }
 
     private Set<String> otherShards(GroupRequest request) {

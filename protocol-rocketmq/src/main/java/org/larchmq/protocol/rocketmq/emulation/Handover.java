@@ -1,20 +1,12 @@
 package org.larchmq.protocol.rocketmq.emulation;
 
-import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.protocol.connection.EdgeConnection;
-import org.larchmq.routing.GroupTopicNames;
 
 /**
- * Decides whether a connection's consumers read by position, and moves them there when the cluster is upgraded.
- * <pre>
- * | phase     | next                                                                        |
- * | UNKNOWN   | EMULATING or POSITIONS, at the first request of a consumer                  |
- * | EMULATING | DRAINING, when all shards have feature level 3                              |
- * | DRAINING  | POSITIONS, when the client has committed its deliveries, or after a timeout |
- * </pre>
- * Whatever is not committed by then stays unsettled in the group, and is read again by position.
+ * Decides whether a connection's consumers read by position, and moves them there when the cluster is upgraded. The emulation then
+ * stops delivering, and ends when the client has committed its deliveries, or after a timeout. Whatever is not committed by then
+ * stays unsettled in the group, and is read again by position.
  */
 @NullMarked
 public final class Handover {
@@ -23,21 +15,11 @@ public final class Handover {
     private static final int MIN_DRAIN_POLLS = 3;
 
     private static final int MAX_DRAIN_POLLS = 40;
-    /** Every retry topic has a layout, and all layouts report the same feature level. */
-    private static final String ANY_TOPIC = GroupTopicNames.RETRY + "probe";
-
-    private enum Phase {
-        UNKNOWN,
-        EMULATING,
-        DRAINING,
-        POSITIONS
-    }
 
     private final EdgeConnection connection;
     private final EmulatedConsumers consumers;
     private final Runnable completed;
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
-    private Phase phase = Phase.UNKNOWN;
+    private boolean usesPositions;
 
     /** @param completed runs at the end of a drain */
     public Handover(EdgeConnection connection, EmulatedConsumers consumers, Runnable completed) {
@@ -46,36 +28,21 @@ public final class Handover {
         this.completed = completed;
     }
 
+    public void start() {
+        if (connection.supportsPositions()) finish();
+        else awaitUpgrade();
+    }
+
     public boolean usesPositions() {
-        return phase == Phase.POSITIONS;
+        return usesPositions;
     }
 
-    /** Runs requests in order, once {@link #usesPositions} is known. That is normally within the call. */
-    public void whenKnown(Runnable request) {
-        if (phase != Phase.UNKNOWN) {
-            request.run();
-            return;
-        }
-        waiting.add(request);
-        if (waiting.size() == 1) poll();
-    }
-
-    private void poll() {
-        connection.queueLayout(ANY_TOPIC, answer -> {
-            if (answer instanceof PositionAnswer.Layout layout) learn(layout.supportsPositions());
-            if (phase == Phase.UNKNOWN || phase == Phase.EMULATING) connection.schedule(this::poll, POLL_MILLIS);
-        });
-    }
-
-    private void learn(boolean supportsPositions) {
-        if (phase == Phase.UNKNOWN) {
-            phase = supportsPositions ? Phase.POSITIONS : Phase.EMULATING;
-            if (supportsPositions) consumers.finishHandover();
-            while (!waiting.isEmpty()) waiting.remove().run();
-        } else if (supportsPositions) {
-            phase = Phase.DRAINING;
+    private void awaitUpgrade() {
+        if (connection.supportsPositions()) {
             consumers.startHandover();
             drain(0);
+        } else {
+            connection.schedule(this::awaitUpgrade, POLL_MILLIS);
         }
     }
 
@@ -84,8 +51,12 @@ public final class Handover {
             connection.schedule(() -> drain(polls + 1), POLL_MILLIS);
             return;
         }
-        phase = Phase.POSITIONS;
-        consumers.finishHandover();
+        finish();
         completed.run();
+    }
+
+    private void finish() {
+        usesPositions = true;
+        consumers.finishHandover();
     }
 }

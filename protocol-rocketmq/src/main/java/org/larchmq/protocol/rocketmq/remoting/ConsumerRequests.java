@@ -62,6 +62,7 @@ final class ConsumerRequests {
                 new EmulatedConsumers(connection, session, settings, encoder, beforeFlush, orderly, () -> heartbeat);
         this.handover = new Handover(connection, emulated, () -> register(new Countdown(() -> {})));
         this.offsets = new OffsetQueries(session);
+        handover.start();
     }
 
     /** Handles a consumer's own copy of a failed message that has no position. */
@@ -73,10 +74,6 @@ final class ConsumerRequests {
     }
 
     void dispatch(Command request, Response response) {
-        handover.whenKnown(() -> response.attempt(() -> serve(request, response)));
-    }
-
-    private void serve(Command request, Response response) {
         Json fields = request.fields();
         String group = fields.text("consumerGroup");
         String topic = fields.text("topic");
@@ -147,18 +144,16 @@ final class ConsumerRequests {
     void heartbeat(Heartbeat next, Command request, Response response) {
         language = request.language();
         version = request.version();
-        handover.whenKnown(() -> response.attempt(() -> {
-            Heartbeat previous = heartbeat;
-            remember(next);
-            Countdown subscribed = new Countdown(response::succeed);
-            emulated.heartbeat(previous, subscribed);
-            for (String name : next.consumerGroups().keySet()) {
-                if (!handover.usesPositions() && !previous.consumerGroups().containsKey(name))
-                    Membership.requestRebalance(out, name);
-            }
-            if (handover.usesPositions()) register(subscribed);
-            subscribed.start(connection);
-        }));
+        Heartbeat previous = heartbeat;
+        remember(next);
+        Countdown subscribed = new Countdown(response::succeed);
+        emulated.heartbeat(previous, subscribed);
+        for (String name : next.consumerGroups().keySet()) {
+            if (!handover.usesPositions() && !previous.consumerGroups().containsKey(name))
+                Membership.requestRebalance(out, name);
+        }
+        if (handover.usesPositions()) register(subscribed);
+        subscribed.start(connection);
     }
 
     private void register(Countdown registered) {
@@ -188,12 +183,10 @@ final class ConsumerRequests {
     }
 
     void unregister(String group, Response response) {
-        handover.whenKnown(() -> response.attempt(() -> {
-            emulated.unregister(group);
-            leave(group);
-            remember(heartbeat.with(group, null));
-            session.sync(response.unlessRefused(response::succeed));
-        }));
+        emulated.unregister(group);
+        leave(group);
+        remember(heartbeat.with(group, null));
+        session.sync(response.unlessRefused(response::succeed));
     }
 
     private void leave(String name) {

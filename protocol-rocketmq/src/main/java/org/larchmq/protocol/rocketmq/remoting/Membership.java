@@ -35,7 +35,7 @@ final class Membership {
     /** Null until the first heartbeat on this connection. */
     private @Nullable GroupMember self;
 
-    private Answer.@Nullable Refused exceededLimit;
+    private Answer.@Nullable Refused joinFailure;
     private @Nullable Future<?> retake;
     private boolean isWatching;
     private boolean isOrderly;
@@ -59,7 +59,7 @@ final class Membership {
     void join(GroupMember member, Consumer<Answer> done) {
         self = member;
         ask(new GroupRequest.Join(group, member), answer -> {
-            exceededLimit = answer instanceof Answer.Refused why && why.code() == ErrorCode.LIMIT_REACHED ? why : null;
+            joinFailure = answer instanceof Answer.Refused why ? why : null;
             done.accept(answer);
         });
         if (member.dividesQueues()) watch();
@@ -67,7 +67,13 @@ final class Membership {
 
     /** @throws ProtocolException if a quota has kept the consumer out of its group */
     void checkAdmitted() {
-        if (exceededLimit != null) throw new ProtocolException(exceededLimit.code(), exceededLimit.why());
+        if (joinFailure != null && joinFailure.code() == ErrorCode.LIMIT_REACHED) throw notMember();
+    }
+
+    private ProtocolException notMember() {
+        return joinFailure == null
+                ? Failures.notRegistered()
+                : new ProtocolException(joinFailure.code(), joinFailure.why());
     }
 
     void watch() {
@@ -135,11 +141,7 @@ final class Membership {
                 .map(GroupMember::clientId)
                 .distinct()
                 .toList();
-        if (clientIds.isEmpty() || (self != null && !clientIds.contains(self.clientId())))
-            throw new ProtocolException(
-                    ErrorCode.CONSUMER_UNKNOWN,
-                    "this client is not a member of '" + group
-                            + "'; it joins with its next heartbeat, if it has the permission 'consume' on its topics");
+        if (clientIds.isEmpty() || (self != null && !clientIds.contains(self.clientId()))) throw notMember();
         return clientIds;
     }
 

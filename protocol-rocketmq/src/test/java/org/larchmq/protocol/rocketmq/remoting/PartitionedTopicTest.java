@@ -191,6 +191,19 @@ class PartitionedTopicTest {
         assertThat(published("half").stream().mapToLong(Long::longValue).sum()).isEqualTo(QUEUES);
     }
 
+    @Test
+    void membersOnDifferentShardsShareOneRegistry() throws IOException {
+        new Placements(cluster).set("members", SlotTable.By.NAME, "b");
+        RawRemotingClient near = remoting("main", "members").named("near").subscribe("*");
+        RawRemotingClient far = remoting("b", "members").named("far").subscribe("*");
+        far.awaitMembers("near", "far");
+        assertThat(List.of(far.lock(), near.lock())).containsExactly(true, false);
+        far.unlock();
+        assertThat(near.lock()).isTrue();
+        near.socket.close();
+        far.awaitMembers("far");
+    }
+
     @ParameterizedTest
     @CsvSource({"main,b", "b,main"})
     void consumerFollowsItsTopicWithAChangedFilter(String from, String to) throws IOException {
