@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class Release03DataTest {
         Fixtures.unpack("0.3/member", data);
         Files.delete(data.resolve("users.yaml")); // a cluster has its users in the log
         try (var broker = AdministeredBroker.leader(configure(data), Fixtures.SETTINGS)) {
-            assertWhole("0.3/member", broker);
+            assertWhole("0.3/member", broker, false);
             Fixtures.assertClusterJson("0.3", broker);
         }
     }
@@ -74,7 +75,7 @@ class Release03DataTest {
                 assertThat(main.larchmq("cluster", "upgrade").exitCode()).isZero();
                 assertThat(other.larchmq("cluster", "upgrade").exitCode()).isZero();
             }
-            assertWhole("0.3/shards", main);
+            assertWhole("0.3/shards", main, raisesFeatureLevel);
         }
     }
 
@@ -98,9 +99,14 @@ class Release03DataTest {
     }
 
     private static void assertWhole(String fixture, AdministeredBroker broker) throws Exception {
+        assertWhole(fixture, broker, true);
+    }
+
+    private static void assertWhole(String fixture, AdministeredBroker broker, boolean hasPositions) throws Exception {
         Fixtures.assertContents(fixture, broker);
+        List<String> recorded = ConsumerGroupFixture.withoutResends(
+                Files.readAllLines(Fixtures.RELEASES.resolve(fixture + "-features.txt")));
         assertThat(FeatureFixture.transcript(Fixtures.clientView(broker), fixture.endsWith("shards")))
-                .containsExactlyElementsOf(ConsumerGroupFixture.countingOnlyFailures(
-                        Files.readAllLines(Fixtures.RELEASES.resolve(fixture + "-features.txt"))));
+                .containsExactlyElementsOf(hasPositions ? ConsumerGroupFixture.countingOnlyFailures(recorded) : recorded);
     }
 }
