@@ -148,6 +148,13 @@ public final class Forwarder {
         return reader.equals(GroupTopicNames.ownerOf(topic)) && !topic.equals(stored.trail().originName());
     }
 
+    /** Returns the destination whose settings decide about a failed or expired message: for a retry, its original topic. */
+    public Destination rulingDestination(WaitingMessage message) {
+        StoredPayload stored = message.destination().isRetryTopic() ? readIfIntact(message) : null;
+        Destination origin = stored != null && isRetry(message, stored) ? origin(stored.trail()) : null;
+        return origin != null ? origin : message.destination();
+    }
+
     private static String retriedName(WaitingMessage retry, StoredPayload stored) {
         String group = GroupTopicNames.ownerOf(retry.destination().name());
         return GroupTopicNames.subscription(group, stored.trail().originName());

@@ -28,15 +28,15 @@ public final class ExpiredMessages {
         return range;
     }
 
-    /** Whether expired messages of a destination go to a queue, and are not to be settled. */
+    /** Whether expired messages of a destination may go to a queue, and are not to be settled without {@link #isKept}. */
     public boolean areKept(Destination destination) {
-        return redeliveryRules.keepsExpired(destination);
+        return destination.isRetryTopic() || redeliveryRules.keepsExpired(destination);
     }
 
     /** Whether an expired message goes to a queue: not for a subscription that would never have got it. */
     public boolean isKept(WaitingMessage message, Dispatcher dispatcher) {
         Destination from = message.subscription().destination();
-        if (!areKept(from)) return false;
+        if (!redeliveryRules.keepsExpired(forwarder.rulingDestination(message))) return false;
         if (!from.isTopic()) return true;
         HandOver handOver = dispatcher.feed(message.subscription()).handOver();
         return handOver.isFor(from.lane(message.priority()), message.queueOffset(), message.inMemory());
@@ -50,7 +50,7 @@ public final class ExpiredMessages {
      */
     public boolean keep(WaitingMessage message) {
         if (!forwarder.hasRoomFor(message)) return false;
-        Destination queue = redeliveryRules.expiryQueueOf(message.subscription().destination());
+        Destination queue = redeliveryRules.expiryQueueOf(forwarder.rulingDestination(message));
         int attempts = message.cursor().attempts(message.queueOffset());
         releaseRetained(message);
         boolean isMoved = forwarder.giveUp(message, queue, new Failure(Failure.EXPIRED, "", attempts, ""));

@@ -61,7 +61,7 @@ public final class FailedMessages {
     /** Settles a message and copies it, in one entry. The rules are those of its original topic. */
     public void fail(WaitingMessage message, StoredPayload stored, PositionRequest.Fail report, String consumer) {
         requireRoom(message);
-        Destination origin = originalTopic(message, stored);
+        Destination origin = forwarder.rulingDestination(message);
         Trail trail = stored.trail();
         int earlier = message.cursor().attempts(message.queueOffset()) + (trail == null ? 0 : trail.attempts());
         int attempts = Math.max(report.attempts(), earlier + 1);
@@ -105,7 +105,7 @@ public final class FailedMessages {
         Subscription origin = forwarder.retriedFor(retry, stored);
         if (origin == null) {
             var failure = new Failure(ORPHANED, trail.cause(), trail.attempts(), trail.consumer());
-            deadLetter(retry, originalTopic(retry, stored), failure);
+            deadLetter(retry, forwarder.rulingDestination(retry), failure);
             return;
         }
         long row = shard.state().nextQueueOffset(origin.destination().id(), retry.priority());
@@ -120,11 +120,6 @@ public final class FailedMessages {
         if (!forwarder.giveUp(message, rules.queueOf(origin), failure))
             throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "the message is corrupt; run 'larchmq repair'");
         origin.count(Traffic.Event.DEAD_LETTERED, 1);
-    }
-
-    private Destination originalTopic(WaitingMessage message, StoredPayload stored) {
-        Destination origin = Forwarder.isRetry(message, stored) ? forwarder.origin(stored.trail()) : null;
-        return origin != null ? origin : message.subscription().destination();
     }
 
     /** The copy of a settled message frees nothing, so it may not use the space that is reserved for consumers. */

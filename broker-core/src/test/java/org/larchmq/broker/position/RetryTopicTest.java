@@ -205,4 +205,16 @@ class RetryTopicTest extends PositionedOrders {
         broker.administer(admin -> admin.changes().importMessages(List.of(retry), "", false));
         assertRetriedAfter(5_000, 7);
     }
+
+    @Test
+    void expiredRetryGoesToTheExpiryQueueOfItsOriginalTopic() {
+        set("expiry.queue", "expired");
+        open(GROUP);
+        send(message().expiresAfter(5_000));
+        fail("orders", 0, 0, OnReturn.AS_SET);
+        pass(30_000);
+        assertThat(numbersIn("expired")).containsExactly(1);
+        admin("change redrive 1\tbegin\texpired");
+        assertThat(counts("orders")).containsExactly(0);
+    }
 }
