@@ -129,7 +129,7 @@ public final class RetrySweep {
     }
 
     private boolean isPulled(@Nullable Subscription origin) {
-        return origin != null && dispatcher.consumers(origin) == 0;
+        return origin != null && !dispatcher.isInUse(origin);
     }
 
     private void moveIfStranded(WaitingMessage retry, Progress progress) {
