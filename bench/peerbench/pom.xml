@@ -19,6 +19,7 @@
     <activemq.version>6.3.1</activemq.version>
     <kafka.version>4.3.1</kafka.version>
     <rocketmq.version>5.5.0</rocketmq.version>
+    <rocketmq.grpc.version>5.2.2</rocketmq.grpc.version>
   </properties>
 
   <dependencies>
@@ -46,6 +47,10 @@
     </dependency>
     <dependency>
       <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><version>${rocketmq.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client-java</artifactId><version>${rocketmq.grpc.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
 

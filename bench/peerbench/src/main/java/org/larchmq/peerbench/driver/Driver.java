@@ -22,6 +22,9 @@ public interface Driver {
             case "larchmq" -> new JmsDriver(settings, style, topic, LarchSender::new);
             case "classic" -> new JmsDriver(settings, style, topic, ClassicSender::new);
             case "rocketmq" -> new RocketDriver(setting(settings, "rocketmq.namesrv"), style, topic);
+            case "rocketmq-grpc" ->
+                new RocketGrpcDriver(
+                        setting(settings, "rocketmq.endpoint"), setting(settings, "rocketmq.namesrv"), style, topic);
             case "kafka" -> new KafkaDriver(setting(settings, "kafka.servers"), style, topic);
             default -> throw new IllegalArgumentException("Unknown driver: " + name);
         };

@@ -14,6 +14,7 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
+import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.jspecify.annotations.NullMarked;
 
 /** A queue is a topic with one clustering consumer group; subscribers of a topic use broadcasting. */
@@ -35,6 +36,21 @@ record RocketDriver(String nameServer, Style style, boolean topic) implements Dr
             producer.shutdown();
         }
         Thread.sleep(1000); // the broker registers new routes asynchronously
+    }
+
+    /** RocketMQ's proxy does not create a group on first use. */
+    @SuppressWarnings("deprecation") // the replacement needs the separate admin tools
+    void createGroup(String name) throws Exception {
+        SubscriptionGroupConfig group = new SubscriptionGroupConfig();
+        group.setGroupName(name);
+        DefaultMQProducer producer = start(new DefaultMQProducer());
+        try {
+            var api = producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+            for (var broker : api.getBrokerClusterInfo(20_000).getBrokerAddrTable().values())
+                api.createSubscriptionGroup(broker.selectBrokerAddr(), group, 20_000);
+        } finally {
+            producer.shutdown();
+        }
     }
 
     @Override
