@@ -23,6 +23,7 @@ def java(module: Path, main_class: str) -> list:
 
 
 CLIENTS = {name: java(HERE / name, main_class) for name, main_class in MAIN_CLASSES.items()} | {
+    "pop": java(HERE / "remoting5", "PopCheck"),
     "node": ["node", HERE / "check.js"],
     "spring": java(SPRING, "org.larchmq.samples.rocketmq.OrderApplication"),
 }
@@ -43,7 +44,7 @@ def build() -> None:
         shutil.copy(HERE / "package.json", built.parent)
         run("npm", "install", "--no-audit", "--ignore-scripts", "--prefix", built.parent)
         built.touch()
-    for name, main_class in MAIN_CLASSES.items():
+    for name, main_class in [*MAIN_CLASSES.items(), ("remoting5", "PopCheck")]:
         compile_java(HERE / name / "target/dependency", HERE / name / "target/classes", SOURCES / f"{main_class}.java", SOURCES / "Scenarios.java")
     for name in "remoting4", "remoting5":
         compile_java(HERE / name / "target/dependency", HERE / name / "target/classes", SOURCES / "MqAdminCheck.java")

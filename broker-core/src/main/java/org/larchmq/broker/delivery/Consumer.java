@@ -120,6 +120,10 @@ public final class Consumer implements Taker {
         return handling == Handling.ORDERED;
     }
 
+    boolean wantsPositions() {
+        return client != null && client.wantsPositions();
+    }
+
     boolean isUntracked() {
         return handling == Handling.UNTRACKED;
     }

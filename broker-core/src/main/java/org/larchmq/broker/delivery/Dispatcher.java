@@ -60,6 +60,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final BranchKeys branchKeys;
     private final Forwarder forwarder;
     private final Tracer tracer;
+    private DeliveryPositions positions = (destination, priority, queueOffset) -> null;
     private final ExpiredMessages expired;
     private final Pauses pauses;
     private final Selectors selectors = new Selectors();
@@ -485,6 +486,15 @@ public final class Dispatcher implements DeliveryTurn {
 
     public Tracer tracer() {
         return tracer;
+    }
+
+    /** Sets the source of positions, which is created after the dispatcher. */
+    public void findPositionsWith(DeliveryPositions source) {
+        positions = source;
+    }
+
+    DeliveryPositions positions() {
+        return positions;
     }
 
     /** Records a trace event. Unless the message was delivered, call this before it is settled. */

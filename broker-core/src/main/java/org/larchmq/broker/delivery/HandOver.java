@@ -3,6 +3,7 @@ package org.larchmq.broker.delivery;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
@@ -197,6 +198,7 @@ final class HandOver {
         if (traceDelivery(consumer, offset, inMemory, count, trail)
                 && (consumer.isUntracked() || !consumer.link().askToReportNextDelivery()))
             dispatcher.tracer().seen(subscription, priority, offset, inMemory);
+        if (consumer.wantsPositions() && !inMemory) sendPosition(consumer, priority, offset);
         if (consumer.wantsDetails()) sendWithDetails(consumer, offset, count, trail);
         else consumer.link().deliver(consumer.id(), held.nextSequence(), count, message.ref(), trail);
         consumer.useCredit(creditBytes);
@@ -233,6 +235,11 @@ final class HandOver {
         if (!tracer.isOn()) return false;
         Destination sentTo = dispatcher.forwarder().origin(trail);
         return tracer.sent(subscription, offset, inMemory, sentTo, message.ref(), consumer.describe(), count);
+    }
+
+    private void sendPosition(Consumer consumer, int priority, long offset) {
+        PositionAnswer.At position = dispatcher.positions().find(subscription.destination(), priority, offset);
+        if (position != null) consumer.link().positionNextDelivery(position);
     }
 
     private void sendWithDetails(Consumer consumer, long offset, int count, Trail trail) {

@@ -113,6 +113,11 @@ public final class Door implements BrokerDoor {
     }
 
     @Override
+    public boolean isPopGroup(String topic, String group) {
+        return rooms.positions().isPopGroup(topic, group);
+    }
+
+    @Override
     public String shard() {
         return rooms.topology().ownership().self();
     }

@@ -3,6 +3,7 @@ package org.larchmq.broker.position;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.OwedWork;
@@ -11,8 +12,12 @@ import org.larchmq.broker.loop.WarningPace;
 import org.larchmq.broker.ownership.QueueIds;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.retry.FailedMessages;
+import org.larchmq.broker.session.PositionAnswer;
+import org.larchmq.broker.session.QueueMap;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
+import org.larchmq.broker.state.TopicPositions;
 import org.larchmq.broker.topology.Topology;
 
 /** What all sessions of a shard share to serve positions. */
@@ -48,6 +53,21 @@ public final class Positions {
             waiting.published(topic);
             topology.queueReporter().check(topic.name());
         });
+        dispatcher.findPositionsWith(this::committedPosition);
+    }
+
+    private PositionAnswer.@Nullable At committedPosition(Destination topic, int priority, long row) {
+        TopicPositions positions = topic.positions();
+        if (positions == null) return null;
+        TopicPositions.Position found = positions.positionOf(priority, row);
+        if (found == null || found.offset() >= positions.committedOffset(found.queue())) return null;
+        int id = ids.idOf(topic, found.queue());
+        return id == QueueMap.NONE ? null : new PositionAnswer.At(id, found.offset());
+    }
+
+    /** See {@link DestinationSettings#ROCKETMQ_POP_GROUPS}. */
+    public boolean isPopGroup(String topic, String group) {
+        return policy.of(true, topic, DestinationSettings.ROCKETMQ_POP_GROUPS).contains(group);
     }
 
     public QueueAssigner assigner() {

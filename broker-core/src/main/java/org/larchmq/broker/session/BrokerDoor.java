@@ -62,6 +62,9 @@ public interface BrokerDoor {
     @Nullable
     QueueMap queueMap(String topic);
 
+    /** Whether a topic's {@code rocketmq.popGroups} has this group. */
+    boolean isPopGroup(String topic, String group);
+
     /** The name of this shard. */
     String shard();
 

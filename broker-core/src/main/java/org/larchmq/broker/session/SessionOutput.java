@@ -51,6 +51,9 @@ public interface SessionOutput {
      */
     default void positioned(long key, PositionAnswer.At position) {}
 
+    /** Precedes the delivery of a message that has a position, if the client {@link Client#wantsPositions}. */
+    default void positionNextDelivery(PositionAnswer.At position) {}
+
     /** A message that was sent is not taken. */
     void refused(long sendSequence, ErrorCode code, String why);
 

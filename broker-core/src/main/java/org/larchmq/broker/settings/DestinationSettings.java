@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.TextValues;
@@ -178,6 +179,13 @@ public final class DestinationSettings {
             text -> wholeNumber(text, 1, 64),
             String::valueOf));
 
+    public static final DestinationSetting<List<String>> ROCKETMQ_POP_GROUPS = add(new DestinationSetting<>(
+            "rocketmq.popGroups",
+            "none",
+            "RocketMQ remoting groups, separated by commas, that consume this topic in POP mode when their consumers let"
+                    + " the broker assign queues.",
+            DestinationSettings::groupNames));
+
     private static final List<DestinationSetting<?>> ALL = Collections.unmodifiableList(TABLE);
 
     private DestinationSettings() {}
@@ -234,6 +242,13 @@ public final class DestinationSettings {
     private static long positive(long value) {
         if (value > 0) return value;
         throw new IllegalArgumentException("must be above 0, or none");
+    }
+
+    private static List<String> groupNames(String text) {
+        if (text.equals("none")) return List.of();
+        List<String> names = Stream.of(text.split(",", -1)).map(String::strip).toList();
+        if (text.length() <= 8192 && names.stream().allMatch(name -> name.matches("[%|\\w.-]+"))) return names;
+        throw new IllegalArgumentException("must be none, or at most 8,192 characters of group names and commas");
     }
 
     private static String queueName(String text) {

@@ -189,6 +189,11 @@ final class ProxyOutput implements SessionOutput {
     }
 
     @Override
+    public void positionNextDelivery(PositionAnswer.At position) {
+        begin(Event.POSITION_NEXT_DELIVERY).putInt(position.queue()).putLong(position.offset());
+    }
+
+    @Override
     public void positioned(long key, PositionAnswer.At position) {
         begin(Event.POSITIONED).putLong(key).putInt(position.queue()).putLong(position.offset());
     }

@@ -100,7 +100,9 @@ public final class ProxyFrames {
         /** Only to a proxy that has set the flag for positions, which follows that for credit. */
         POSITIONED,
         /** The next bytes of a long answer, whose ANSWERED follows the last part and has the rest. */
-        ANSWER_PART
+        ANSWER_PART,
+        /** Like POSITIONED, only to a proxy that has set the flag for positions. */
+        POSITION_NEXT_DELIVERY
     }
 
     private final ByteWriter out = new ByteWriter(256);

@@ -23,7 +23,7 @@ final class ReceiptForwarding {
             send(link, request, done);
         } else {
             // The shard's revision is known once it has answered something.
-            link.request((broker, id) -> broker.acknowledge(id, new Deliveries()), answer -> {
+            link.query((broker, id) -> broker.acknowledge(id, new Deliveries()), answer -> {
                 if (answer instanceof Answer.Refused) done.accept(answer);
                 else send(link, request, done);
             });
@@ -34,6 +34,6 @@ final class ReceiptForwarding {
     private static void send(ShardLink link, ReceiptRequest request, Consumer<Answer> done) {
         ShardConnection connection = link.connection();
         if (connection.revision() == 0) done.accept(ReceiptRequest.STALE);
-        else link.request((broker, id) -> request.encode(connection.begin(Call.SETTLE_RECEIPT).putInt(id)), done);
+        else link.query((broker, id) -> request.encode(connection.begin(Call.SETTLE_RECEIPT).putInt(id)), done);
     }
 }

@@ -168,6 +168,7 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
             }
             case CONFIRMED -> link.confirmed(in.getLong());
             case REFUSED -> link.sendAnswered(in.getLong(), ProxyCodec.refusal(in));
+            case POSITION_NEXT_DELIVERY -> link.positionNextDelivery(new PositionAnswer.At(in.getInt(), in.getLong()));
             case POSITIONED -> link.positioned(in.getLong(), new PositionAnswer.At(in.getInt(), in.getLong()));
             case ANSWER_PART -> addAnswerPart(in);
             case ANSWERED -> answered(in.getInt(), answerParts == null ? in : addAnswerPart(in));
@@ -217,7 +218,7 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
         Trail trail = ProxyCodec.flag(in) ? Trail.decode(in) : null;
         RemoteBody body = message.isLarge() ? new RemoteBody(this, host, ++lastBodyId, in.getInt()) : null;
         if (body != null) bodies.put(lastBodyId, body);
-        link.deliver(consumerId, new ShardDelivery(sequence, deliveryCount, message, trail, body));
+        link.deliver(consumerId, new ShardDelivery(sequence, deliveryCount, message, trail, body, link.takePosition()));
         usedWindowBytes += message.size();
         reopenWindow();
     }

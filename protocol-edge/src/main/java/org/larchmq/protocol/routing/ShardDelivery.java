@@ -3,6 +3,7 @@ package org.larchmq.protocol.routing;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.MessageBodies;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 
@@ -13,9 +14,10 @@ record ShardDelivery(
         int deliveryCount,
         MessageRef message,
         @Nullable Trail trail,
-        MessageBodies.@Nullable Body body) {
+        MessageBodies.@Nullable Body body,
+        PositionAnswer.@Nullable At position) {
     ShardDelivery copy() {
-        return new ShardDelivery(sequence, deliveryCount, MessageList.copy(message), trail, body);
+        return new ShardDelivery(sequence, deliveryCount, MessageList.copy(message), trail, body, position);
     }
 
     int creditBytes() {
@@ -23,6 +25,7 @@ record ShardDelivery(
     }
 
     void passOn(RouterHost host, int consumerId, long clientSequence) {
+        if (position != null) host.positionNextDelivery(position);
         host.deliver(consumerId, clientSequence, deliveryCount, message, trail, body);
     }
 

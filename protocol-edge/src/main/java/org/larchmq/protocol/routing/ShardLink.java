@@ -60,6 +60,7 @@ final class ShardLink implements SessionOutput {
     private final Map<Integer, Receiver> receivers = new HashMap<>();
     private final ArrayDeque<Transfer> outbox = new ArrayDeque<>(1);
     private Answer.@Nullable Refused failure;
+    private PositionAnswer.@Nullable At nextPosition;
     private int lastId;
     private long lastSendSequence;
     private long uploads;
@@ -223,7 +224,8 @@ final class ShardLink implements SessionOutput {
                         deliveryCount,
                         message,
                         trail,
-                        message.isLarge() ? links.localBodies().open(message) : null)));
+                        message.isLarge() ? links.localBodies().open(message) : null,
+                        takePosition())));
     }
 
     void sendAnswered(long sendSequence, Answer answer) {
@@ -253,6 +255,18 @@ final class ShardLink implements SessionOutput {
             if (bytes > 0) host.countBuffered(-bytes);
             done.accept(answer);
         });
+    }
+
+    @Override
+    public void positionNextDelivery(PositionAnswer.At position) {
+        nextPosition = position;
+    }
+
+    /** Returns the position of the delivery that has just arrived; null if it has none. */
+    PositionAnswer.@Nullable At takePosition() {
+        PositionAnswer.At position = nextPosition;
+        nextPosition = null;
+        return position;
     }
 
     @Override

@@ -57,6 +57,7 @@ final class BrokerChannel implements RouterHost {
     private final List<EdgeDelivery> acknowledged = new ArrayList<>();
     private @Nullable Consumer<HalfCheck> halfChecks;
     private @Nullable Consumer<Address> deletions;
+    private PositionAnswer.@Nullable At nextPosition;
     private int lastId;
     private long lastSendSequence;
     private int sendWindowBytes;
@@ -366,8 +367,14 @@ final class BrokerChannel implements RouterHost {
             @Nullable Trail trail,
             MessageBodies.@Nullable Body body) {
         EdgeConsumer consumer = consumers.get(consumerId);
-        if (consumer != null) consumer.received(sequence, deliveryCount, message, trail, body);
+        if (consumer != null) consumer.received(sequence, deliveryCount, message, trail, body, nextPosition);
         else if (body != null) body.close();
+        nextPosition = null;
+    }
+
+    @Override
+    public void positionNextDelivery(PositionAnswer.At position) {
+        nextPosition = position;
     }
 
     @Override

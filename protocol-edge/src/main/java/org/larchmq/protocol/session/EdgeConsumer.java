@@ -14,6 +14,7 @@ import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
 import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -154,12 +155,13 @@ public final class EdgeConsumer {
             int deliveryCount,
             MessageRef stored,
             @Nullable Trail trail,
-            MessageBodies.@Nullable Body parts) {
+            MessageBodies.@Nullable Body parts,
+            PositionAnswer.@Nullable At position) {
         var message = new MessageReader(stored, trail);
         var body = new DeliveryBody(channel, stored, message, parts);
         int creditBytes = stored.size() + (stored.isLarge() ? body.sizeBytes() : 0);
-        queue.add(new Queued(
-                new EdgeDelivery(channel, this, sequence, deliveryCount), message, body, stored.size(), creditBytes));
+        var delivery = new EdgeDelivery(channel, this, sequence, deliveryCount, position);
+        queue.add(new Queued(delivery, message, body, stored.size(), creditBytes));
         channel.countQueued(stored.size());
         lastReceived = sequence;
         grantedMessages--;

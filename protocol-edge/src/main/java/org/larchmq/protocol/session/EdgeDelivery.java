@@ -5,10 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.PositionAnswer;
 
 /**
  * A message that a consumer holds. Only the first outcome counts.
@@ -34,22 +36,34 @@ public final class EdgeDelivery {
     private final EdgeConsumer consumer;
     private final long sequence;
     private final int deliveryCount;
+    private final PositionAnswer.@Nullable At position;
     private State state;
     private boolean isKeptOnRollback;
     private boolean isKeptOnClose;
     private boolean wasRolledBack;
 
-    EdgeDelivery(BrokerChannel channel, EdgeConsumer consumer, long sequence, int deliveryCount) {
+    EdgeDelivery(
+            BrokerChannel channel,
+            EdgeConsumer consumer,
+            long sequence,
+            int deliveryCount,
+            PositionAnswer.@Nullable At position) {
         this.channel = channel;
         this.consumer = consumer;
         this.sequence = sequence;
         this.deliveryCount = deliveryCount;
+        this.position = position;
         this.state = consumer.isBrowser() ? State.SETTLED : State.HELD;
     }
 
     /** Increases with each delivery to the consumer; there may be gaps. */
     public long sequence() {
         return sequence;
+    }
+
+    /** Null if the message has none, or without {@link EdgeSession#wantPositions}. */
+    public PositionAnswer.@Nullable At position() {
+        return position;
     }
 
     /** 1 for the first attempt. */

@@ -89,6 +89,15 @@ public final class EdgeSession {
         });
     }
 
+    public Caller caller() {
+        return channel.client().caller();
+    }
+
+    /** See {@link BrokerDoor#isPopGroup}. */
+    public boolean isPopGroup(String topic, String group) {
+        return channel.door().isPopGroup(topic, group);
+    }
+
     public int maxMessageBytes() {
         return channel.door().maxMessageBytes();
     }

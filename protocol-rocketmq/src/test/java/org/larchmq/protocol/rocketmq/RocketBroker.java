@@ -48,7 +48,8 @@ public abstract class RocketBroker {
     static void startBroker(@TempDir Path directory) throws Exception {
         BrokerSettings settings = BrokerSettings.defaults(directory)
                 .with(BrokerSettings.Network.DEFAULT.withPort(0))
-                .with(DestinationSettings.REDELIVERY_DELAYS, "0");
+                .with(DestinationSettings.REDELIVERY_DELAYS, "0")
+                .with(DestinationSettings.ROCKETMQ_POP_GROUPS, "popping, other");
         List<ProtocolPort> ports = Stream.of(
                         new AmqpProtocol(),
                         new GrpcProtocol(RocketMqSettings.DEFAULT),

@@ -115,6 +115,15 @@ final class RocketMqAdministration implements BrokerAdministration {
     }
 
     @Override
+    public String setting(String topic, String name) {
+        return rows("destination settings", Map.of("destination", TOPIC + topic))
+                .filter(row -> text(row, "name").equals(name))
+                .map(row -> text(row, "value"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
     public boolean isOverridden(String topic, String name) {
         return rows("destination settings", Map.of("destination", TOPIC + topic))
                 .filter(row -> text(row, "name").equals(name))

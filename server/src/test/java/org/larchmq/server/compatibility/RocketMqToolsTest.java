@@ -26,6 +26,7 @@ class RocketMqToolsTest {
     private static final int SEND = 10, QUERY = 12, UPDATE_TOPIC = 17, CONFIGURATION = 26, STATUS = 28, ROUTE = 105;
     private static final int UPDATE_GROUP = 200, TOPIC_STATUS = 202, TOPICS = 206, DELETE_GROUP = 207, PROGRESS = 208;
     private static final int DELETE_TOPIC = 215, RESET = 222, TOPIC_GROUPS = 300, CONSUMER_STATUS = 307;
+    private static final int ASSIGNMENT = 400, CONSUME_MODE = 401;
     private static final String OPEN_PORT = "rocketmq.port=0";
 
     private static AdministeredBroker broker;
@@ -83,6 +84,31 @@ class RocketMqToolsTest {
         assertThatThrownBy(() -> client.call(UPDATE_GROUP, options).requireSuccess())
                 .hasMessageContaining("redelivery.maxDeliveries");
         assertThat(call(TOPICS)).doesNotContain(name);
+    }
+
+    @Test
+    void consumeModeNeedsManageAndIsASettingOfTheTopic() throws IOException {
+        assertThatThrownBy(() -> setMode("a", "POP")).hasMessageContaining("'manage'");
+        grant("all");
+        assertThatThrownBy(() -> setMode("a", "POP")).hasMessageContaining("does not exist");
+        call(UPDATE_TOPIC, "writeQueueNums", 1);
+        switchModes(broker);
+    }
+
+    private void switchModes(AdministeredBroker main) throws IOException {
+        for (String group : List.of("a", "b", "c")) setMode(group, "POP");
+        setMode("b", "PULL");
+        assertThat(main.items("destination settings", "destination", "topic://" + name))
+                .extracting("name", "value")
+                .contains(tuple("rocketmq.popGroups", "a,c"));
+        // In pull mode, a client that is no member would be refused.
+        client.call(ASSIGNMENT, Json.text(Json.of("topic", name, "consumerGroup", "c")))
+                .requireSuccess();
+    }
+
+    private void setMode(String group, String mode) throws IOException {
+        client.call(CONSUME_MODE, Json.text(Json.of("topic", name, "consumerGroup", group, "mode", mode)))
+                .requireSuccess();
     }
 
     @Test
@@ -162,6 +188,7 @@ class RocketMqToolsTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> main.items("placement list").stream().allMatch(rule -> "stable".equals(rule.get("phase"))));
         call(UPDATE_TOPIC, "writeQueueNums", 16);
+        switchModes(main);
         createBacklog(main, 16);
         for (String shard : List.of("main", "b"))
             assertThat(main.items("message find", "key", "key", "shard", shard)).isNotEmpty();

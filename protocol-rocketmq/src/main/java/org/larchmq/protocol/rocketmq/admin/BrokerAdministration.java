@@ -53,6 +53,9 @@ public interface BrokerAdministration {
     /** Finds the messages with a key, message id or correlation id that have a position. */
     List<Match> find(String topic, String key, Predicate<Match> wanted, int limit);
 
+    /** The text of a setting's effective value for a topic. */
+    String setting(String topic, String name);
+
     /** Whether a rule or a run-time value, rather than the broker-wide one, decides a setting of a topic. */
     boolean isOverridden(String topic, String name);
 

@@ -172,6 +172,7 @@ public final class TopicAdmin {
         if (broker.exists(topic)) broker.deleteTopic(topic);
         broker.unset(topic, TopicCatalog.QUEUES);
         broker.unset(topic, READ_ONLY);
+        broker.unset(topic, ConsumeModes.POP_GROUPS);
         return "with " + subscriptions.size() + " subscriptions";
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.protocol.connection.DetachableSession;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
 import org.larchmq.protocol.session.EdgeDelivery;
@@ -86,12 +87,18 @@ final class Receiver implements Subscriber.Listener {
             complete(poll);
             return;
         }
-        poll.reply.add(receipts.nextHandle(), delivery, message);
+        poll.reply.add(receipts.nextHandle(), positionOf(delivery), delivery.deliveryCount(), message);
         if (poll.numbers.isEmpty()) beforeFlush.execute(() -> complete(poll));
         poll.numbers.add(receipts.add(delivery, poll.request));
         poll.sizeBytes += sizeBytes;
         credit--;
         if (poll.numbers.size() == poll.request.batchSize() || poll.sizeBytes >= MAX_BATCH_BYTES) complete(poll);
+    }
+
+    /** The protocols always have an offset, so the number of the delivery stands in for a missing one. */
+    private static PositionAnswer.At positionOf(EdgeDelivery delivery) {
+        PositionAnswer.At position = delivery.position();
+        return position != null ? position : new PositionAnswer.At(0, delivery.sequence());
     }
 
     private void complete(Poll poll) {

@@ -40,6 +40,12 @@ public final class Receivers implements DetachableSession.Listener {
         this.beforeFlush = beforeFlush;
         this.receipts = new Receipts(host);
         host.listen(this);
+        host.session().wantPositions();
+    }
+
+    /** The broker's clock. */
+    public long timeMillis() {
+        return host.session().timeMillis();
     }
 
     /** Joins a group ahead of the first poll. A consumer that has already joined keeps its filter. */

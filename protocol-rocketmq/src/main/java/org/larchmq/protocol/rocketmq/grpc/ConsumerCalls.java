@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
@@ -41,13 +40,11 @@ final class ConsumerCalls {
     private static final long MARGIN_MILLIS = 1_000;
 
     private final Receivers receivers;
-    private final LongSupplier clockMillis;
     private final Sdk sdk;
     private long requestTimeoutMillis = DEFAULT_REQUEST_TIMEOUT_MILLIS;
 
-    ConsumerCalls(Receivers receivers, LongSupplier clockMillis, Sdk sdk) {
+    ConsumerCalls(Receivers receivers, Sdk sdk) {
         this.receivers = receivers;
-        this.clockMillis = clockMillis;
         this.sdk = sdk;
     }
 
@@ -68,7 +65,7 @@ final class ConsumerCalls {
                 isPush ? PUSH_INVISIBLE_MILLIS : encoded.millis(INVISIBLE_DURATION),
                 pollingMillis(encoded, call.timeoutMillis(), requestTimeoutMillis),
                 encoded.string(ATTEMPT_ID));
-        receivers.receive(request, new ReceiveStream(request, call, clockMillis));
+        receivers.receive(request, new ReceiveStream(request, call, receivers::timeMillis));
     }
 
     /**

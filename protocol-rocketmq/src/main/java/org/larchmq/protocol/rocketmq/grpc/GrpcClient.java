@@ -55,7 +55,7 @@ final class GrpcClient {
         this.transactions = new TransactionalMessages(connection, session, publisher, this::checkTransaction);
         this.producer = new ProducerCalls(session, publisher, transactions, settings.maxBodyBytes(), sdk);
         this.receivers = new Receivers(host, settings, beforeFlush);
-        this.consumer = new ConsumerCalls(receivers, session::timeMillis, sdk);
+        this.consumer = new ConsumerCalls(receivers, sdk);
         // Check-backs need the telemetry stream, which a client with several connections has on only one.
         transactions.setReachable(false);
     }

@@ -21,7 +21,11 @@ final class GrpcMessages {
     /** Values of {@code MessageType}. */
     static final byte NORMAL = 1, FIFO = 2, DELAY = 3, TRANSACTION = 4;
     /** Fields of {@code SystemProperties} that belong to a delivery. */
-    static final int RECEIPT_HANDLE = 12, QUEUE_OFFSET = 14, INVISIBLE_DURATION = 15, DELIVERY_ATTEMPT = 16;
+    static final int RECEIPT_HANDLE = 12,
+            QUEUE_ID = 13,
+            QUEUE_OFFSET = 14,
+            INVISIBLE_DURATION = 15,
+            DELIVERY_ATTEMPT = 16;
     /** Fields of {@code Message}. */
     private static final int TOPIC = 1, USER_PROPERTIES = 2, SYSTEM_PROPERTIES = 3, BODY = 4;
     /** Fields of {@code SystemProperties}. */

@@ -3,12 +3,12 @@ package org.larchmq.protocol.rocketmq.grpc;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.protocol.rocketmq.client.ReceiveReply;
 import org.larchmq.protocol.rocketmq.client.ReceiveRequest;
 import org.larchmq.protocol.rocketmq.message.ProtoWriter;
 import org.larchmq.protocol.rocketmq.message.RocketMessage;
 import org.larchmq.protocol.routing.ReceiptHandle;
-import org.larchmq.protocol.session.EdgeDelivery;
 
 /** The response to ReceiveMessage: a status, the messages, and the time of delivery, which the Python push consumer requires. */
 @NullMarked
@@ -27,12 +27,13 @@ final class ReceiveStream implements ReceiveReply {
     }
 
     @Override
-    public void add(ReceiptHandle handle, EdgeDelivery delivery, RocketMessage message) {
+    public void add(ReceiptHandle handle, PositionAnswer.At position, int attempt, RocketMessage message) {
         ProtoWriter system = GrpcMessages.systemProperties(message)
                 .string(GrpcMessages.RECEIPT_HANDLE, GrpcHandles.format(handle, request.isPush()))
-                .number(GrpcMessages.QUEUE_OFFSET, delivery.sequence())
+                .number(GrpcMessages.QUEUE_ID, position.queue())
+                .number(GrpcMessages.QUEUE_OFFSET, position.offset())
                 .millis(GrpcMessages.INVISIBLE_DURATION, request.invisibleMillis())
-                .number(GrpcMessages.DELIVERY_ATTEMPT, delivery.deliveryCount());
+                .number(GrpcMessages.DELIVERY_ATTEMPT, attempt);
         if (!hasMessages) call.write(Status.OK.response());
         hasMessages = true;
         call.write(new ProtoWriter().message(MESSAGE, GrpcMessages.encode(request.topic(), message, system)));

@@ -30,6 +30,7 @@ enum AdminCode {
     GROUP_UPDATE(200),
     GROUP_DELETE(207),
     GROUP_RESET(222),
+    GROUP_MODE(401),
     CONSUMER_STATUS(307),
     PRODUCER_CONNECTIONS(204),
     PRODUCER_LIST(328),
@@ -65,7 +66,7 @@ enum AdminCode {
     /** Whether it changes something or reveals messages. Of the others, only a missing permission is audited. */
     boolean isAudited() {
         return switch (this) {
-            case TOPIC_UPDATE, TOPIC_DELETE, GROUP_UPDATE, GROUP_DELETE, GROUP_RESET -> true;
+            case TOPIC_UPDATE, TOPIC_DELETE, GROUP_UPDATE, GROUP_DELETE, GROUP_RESET, GROUP_MODE -> true;
             case MESSAGE_QUERY, MESSAGE_VIEW -> true;
             default -> false;
         };

@@ -111,7 +111,8 @@ final class AdminRequests {
         if (code == null) return false;
         if (request.body().array().length > MAX_REQUEST_BYTES) // the array is the whole frame
             throw ProtocolException.malformed("an administrative request has at most " + MAX_REQUEST_BYTES + " bytes");
-        Json fields = code == AdminCode.GROUP_UPDATE ? Json.parse(request.body()) : request.fields();
+        boolean hasBody = code == AdminCode.GROUP_UPDATE || code == AdminCode.GROUP_MODE;
+        Json fields = hasBody ? Json.parse(request.body()) : request.fields();
         Runnable work = () -> {
             Result result = runAudited(code, fields);
             connection.execute(() -> connection.run(() -> {
@@ -179,6 +180,7 @@ final class AdminRequests {
             case GROUP_PROGRESS -> json(offsets.progress(fields));
             case GROUP_UPDATE -> Result.done(groups.declare(fields));
             case GROUP_DELETE -> deleteGroup(fields);
+            case GROUP_MODE -> Result.done(services.modes().set(session, fields));
             case GROUP_RESET -> reset(fields);
             case CONSUMER_STATUS -> consumerStatus(fields);
             case PRODUCER_CONNECTIONS -> producerConnections(fields.text("producerGroup"));

@@ -11,6 +11,7 @@ import org.larchmq.broker.access.Caller;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.rocketmq.admin.BrokerAdministration;
+import org.larchmq.protocol.rocketmq.admin.ConsumeModes;
 
 /** What the administrative requests of all connections share. Its threads exist only while there is work. */
 @NullMarked
@@ -20,6 +21,7 @@ final class AdminServices {
     private static final long IDLE_SECONDS = 10;
 
     private final ConnectedClients clients = new ConnectedClients();
+    private final ConsumeModes modes = new ConsumeModes();
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING_REQUESTS), task -> {
                 Thread thread = new Thread(task, "larchmq-rocketmq-admin");
@@ -34,6 +36,10 @@ final class AdminServices {
 
     ConnectedClients clients() {
         return clients;
+    }
+
+    ConsumeModes modes() {
+        return modes;
     }
 
     void administerWith(Function<Caller, BrokerAdministration> operations) {

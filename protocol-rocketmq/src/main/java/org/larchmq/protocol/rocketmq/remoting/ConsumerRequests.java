@@ -41,6 +41,8 @@ final class ConsumerRequests {
     private final EmulatedConsumers emulated;
     private final Handover handover;
     private final OffsetQueries offsets;
+    private final PopRequests pops;
+    private final RocketMqSettings settings;
     private final Map<String, GroupConsumer> groups = new HashMap<>(2);
     private Heartbeat heartbeat = Heartbeat.NONE;
     private String language = "";
@@ -62,6 +64,8 @@ final class ConsumerRequests {
                 new EmulatedConsumers(connection, session, settings, encoder, beforeFlush, orderly, () -> heartbeat);
         this.handover = new Handover(connection, emulated, () -> register(new Countdown(() -> {})));
         this.offsets = new OffsetQueries(session);
+        this.pops = new PopRequests(connection, session.caller(), settings, beforeFlush);
+        this.settings = settings;
         handover.start();
     }
 
@@ -74,6 +78,7 @@ final class ConsumerRequests {
     }
 
     void dispatch(Command request, Response response) {
+        if (pops.dispatch(request, response)) return;
         Json fields = request.fields();
         String group = fields.text("consumerGroup");
         String topic = fields.text("topic");
@@ -94,7 +99,9 @@ final class ConsumerRequests {
                     RequestCode.GET_MAX_OFFSET,
                     RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
                     RequestCode.GET_EARLIEST_STORE_TIME -> queryQueue(request, topic, queueId, response);
-            case RequestCode.GET_CONSUMER_LIST -> listMembers(group, response);
+            case RequestCode.GET_CONSUMER_LIST ->
+                listMembers(group, response, ids -> response.succeedWithJson(Map.of("consumerIdList", ids)));
+            case RequestCode.QUERY_ASSIGNMENT -> assign(AssignmentRequest.decode(Json.parse(request.body())), response);
             case RequestCode.LOCK_QUEUES -> lock(new LockRequest(Json.parse(request.body())), response);
             case RequestCode.UNLOCK_QUEUES -> {
                 LockRequest locks = new LockRequest(Json.parse(request.body()));
@@ -183,6 +190,7 @@ final class ConsumerRequests {
     }
 
     void unregister(String group, Response response) {
+        pops.leave((name, topic) -> name.equals(group));
         emulated.unregister(group);
         leave(group);
         remember(heartbeat.with(group, null));
@@ -240,14 +248,30 @@ final class ConsumerRequests {
     }
 
     /** An empty list would make the client drop its queues; after an error it keeps them. */
-    private void listMembers(String group, Response response) {
+    private void listMembers(String group, Response response, Consumer<List<String>> then) {
         Consumer<List<String>> answer = clientIds -> {
             emulated.membersListed(group, clientIds.size() > 1 || !clientIds.contains(heartbeat.clientId()));
-            response.succeedWithJson(Map.of("consumerIdList", clientIds));
+            then.accept(clientIds);
         };
         if (!isAlone(group)) group(group).membership().listClients(response, answer);
         else if (heartbeat.clientId().isEmpty()) throw Failures.notRegistered();
         else answer.accept(List.of(heartbeat.clientId()));
+    }
+
+    private void assign(AssignmentRequest request, Response response) {
+        String brokerName = settings.brokerName();
+        if (request.isForPopRetries()) {
+            response.succeedWithJson(request.pullResponse(brokerName, List.of()));
+        } else if (!request.isBroadcasting() && PopRequests.isPopMode(session, request.topic(), request.group())) {
+            response.succeedWithJson(request.popResponse(brokerName));
+        } else {
+            pops.leave((group, topic) -> group.equals(request.group()) && topic.equals(request.topic()));
+            NameServer names = NameServer.of(settings, connection.route().dialled());
+            Consumer<List<String>> divide = clientIds -> names.findQueues(request.topic(), connection, response, queues ->
+                    response.succeedWithJson(request.pullResponse(brokerName, request.share(queues.read(), clientIds))));
+            if (request.isBroadcasting()) divide.accept(List.of(request.clientId()));
+            else listMembers(request.group(), response, divide);
+        }
     }
 
     private void lock(LockRequest request, Response response) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.GroupMember;
 import org.larchmq.broker.session.PositionRequest.CommitMode;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.connection.EdgeConnection;
@@ -115,7 +116,9 @@ final class GroupConsumer {
         for (String topic : group.subscriptions().keySet()) {
             if (Topics.isQueue(topic)) continue;
             Consumer<Answer> done = registered.expect();
-            open(topic, isClustering(), () -> emulated.subscribe(name, topic, done));
+            // The first POP request creates its group, because it has the start rule and the filter.
+            boolean needsGroup = isClustering() && !PopRequests.isPopMode(session, topic, name);
+            open(topic, needsGroup, () -> emulated.subscribe(name, topic, done));
         }
         resumePulls();
     }

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.PositionAnswer;
@@ -31,16 +32,25 @@ record NameServer(String address, int queues, String brokerName) {
         return new NameServer(address, settings.queues(), settings.brokerName());
     }
 
+    /** A topic's queue counts and permission bits, as clients see them. */
+    record Queues(int read, int write, int perm) {}
+
     void route(String topic, EdgeConnection connection, Response response) {
+        findQueues(topic, connection, response, found -> response.succeedWithJson(route(found.read, found.write, found.perm)));
+    }
+
+    /** Refuses the request if the topic has no route. */
+    void findQueues(String topic, EdgeConnection connection, Response response, Consumer<Queues> then) {
+        Consumer<Queues> found = counts -> response.attempt(() -> then.accept(counts));
         int emulated = topic.startsWith(Topics.RETRY) ? 1 : queues;
         if (Topics.isQueue(topic) || ALWAYS_ROUTED.contains(topic)) {
-            response.succeedWithJson(route(emulated, emulated, READ_WRITE));
+            found.accept(new Queues(emulated, emulated, READ_WRITE));
             return;
         }
         connection.queueLayout(Topics.checkName(topic), answer -> {
             if (!(answer instanceof PositionAnswer.Layout layout)) response.refuse((Answer.Refused) answer);
-            else if (!layout.supportsPositions()) response.succeedWithJson(route(emulated, emulated, READ_WRITE));
-            else response.succeedWithJson(route(layout.readQueues(), layout.writeQueues(), TopicAdmin.perm(layout)));
+            else if (!layout.supportsPositions()) found.accept(new Queues(emulated, emulated, READ_WRITE));
+            else found.accept(new Queues(layout.readQueues(), layout.writeQueues(), TopicAdmin.perm(layout)));
         });
     }
 

@@ -34,6 +34,14 @@ final class RequestCode {
     static final int PUSH_REPLY_MESSAGE = 326;
     static final int LITE_PULL_MESSAGE = 361;
     static final int RECALL_MESSAGE = 370;
+    static final int QUERY_ASSIGNMENT = 400;
+    static final int POP_MESSAGE = 200_050;
+    static final int ACK_MESSAGE = 200_051;
+    static final int PEEK_MESSAGE = 200_052;
+    static final int CHANGE_INVISIBLE_TIME = 200_053;
+    static final int POP_NOTIFICATION = 200_054;
+    static final int POLLING_INFO = 200_055;
+    static final int BATCH_ACK_MESSAGE = 200_151;
 
     private RequestCode() {}
 }

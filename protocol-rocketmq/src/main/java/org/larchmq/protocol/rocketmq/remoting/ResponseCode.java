@@ -24,6 +24,8 @@ final class ResponseCode {
     static final int GROUP_NOT_EXIST = 26;
     static final int CONSUMER_NOT_ONLINE = 206;
     static final int SUBSCRIPTION_NOT_LATEST = 25;
+    static final int NO_MESSAGE = 208;
+    static final int POLLING_TIMEOUT = 210;
 
     private ResponseCode() {}
 

@@ -136,7 +136,7 @@ class GrpcTest extends RocketBroker {
     }
 
     @ParameterizedTest
-    @CsvSource({"PYTHON, 20000", "RUST, 20000", "GOLANG, 40013"})
+    @CsvSource({"PYTHON, 20000", "RUST, 20000", "GO, 40013"})
     void staleHandleIsRefusedUnlessThatStallsAPushConsumer(String language, long forPush) throws IOException {
         topic += language;
         connect();
@@ -184,7 +184,7 @@ class GrpcTest extends RocketBroker {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak") // waits for transactional.checkAfter
     void checkBackGoesToTheConnectionWithTheTelemetryStream() throws IOException {
         ProtoWriter half = new ProtoWriter()
                 .message(1, client.message("a", Map.of(), new ProtoWriter().number(6, GrpcMessages.TRANSACTION)));

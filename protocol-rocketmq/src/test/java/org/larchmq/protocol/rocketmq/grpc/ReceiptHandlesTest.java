@@ -7,11 +7,16 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
@@ -25,7 +30,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AccessKey;
@@ -34,11 +41,14 @@ import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.session.Views;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.message.ProtoMessage;
 import org.larchmq.protocol.rocketmq.message.ProtoWriter;
+import org.larchmq.routing.SlotTable;
 
 /** Receipt handles on other connections than the one that has received the message. */
 @Timeout(120)
@@ -135,13 +145,35 @@ class ReceiptHandlesTest {
         return message.string(4) + message.message(3).number(GrpcMessages.DELIVERY_ATTEMPT);
     }
 
+    private static <T> T administer(String shard, Function<Administrator, CompletableFuture<T>> request) {
+        return ShardedCluster.get(
+                cluster.leader(shard).inspection().administrator().orElseThrow().submit(request));
+    }
+
+    /** Finds the session of the client whose version is the topic's name. */
+    private Optional<Long> sessionId(String shard) {
+        return administer(shard, admin -> admin.listings().connections("", "", 100)).items().stream()
+                .filter(each -> each.version().contains(topic))
+                .map(Views.ConnectionView::id)
+                .findFirst();
+    }
+
     private boolean hasSession(String shard) {
-        var connections = ShardedCluster.get(cluster.leader(shard)
-                .inspection()
-                .administrator()
-                .orElseThrow()
-                .submit(admin -> admin.listings().connections("", "", 100)));
-        return connections.items().stream().anyMatch(each -> each.version().contains(topic));
+        return sessionId(shard).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"main", "b"})
+    void closingADetachedSessionOnAnyOfItsShardsReturnsItsMessages(String shard) throws IOException {
+        RawGrpcClient receiver = sendInOrder(connect("b").with("x-mq-client-version", topic), "a");
+        ProtoMessage held = receiver.receive(HOUR);
+        receiver.disconnect();
+        long id = sessionId(shard).orElseThrow();
+        administer(shard, admin -> admin.changes().close(id, "closed by an operator"));
+        RawGrpcClient other = connect("b");
+        assertThat(other.receive(HOUR).string(4)).isEqualTo("a");
+        ShardedCluster.await("the session has ended", () -> !hasSession("b"));
+        assertThat(other.acknowledge(held)).isEqualTo(STALE);
     }
 
     @ParameterizedTest
@@ -170,6 +202,26 @@ class ReceiptHandlesTest {
         assertThat(other.acknowledge(held)).isEqualTo(OK);
         assertThat(describe(other.receive(HOUR))).isEqualTo("b1");
         ShardedCluster.await("the session has ended", () -> !hasSession(receiving) && !hasSession("main"));
+    }
+
+    @Test
+    void deliveryHasThePositionOfItsSend() throws IOException {
+        new Placements(cluster).set(topic, SlotTable.By.KEY, "main", "b");
+        RawGrpcClient client = connect("b");
+        Map<String, Long> sent = new HashMap<>();
+        for (int i = 0; i < 24; i++) {
+            ProtoWriter message = client.message("m" + i, Map.of(), new ProtoWriter().string(17, "group" + i));
+            byte[] request = RawGrpcClient.framed(new ProtoWriter().message(1, message));
+            sent.put("m" + i, client.call("SendMessage", request).get(0).message(2).number(4));
+        }
+        Set<List<Long>> positions = new HashSet<>();
+        for (int i = 0; i < sent.size(); i++) {
+            ProtoMessage message = client.receive("");
+            long offset = message.message(3).number(GrpcMessages.QUEUE_OFFSET);
+            assertThat(sent).containsEntry(message.string(4), offset);
+            positions.add(List.of(message.message(3).number(GrpcMessages.QUEUE_ID), offset));
+        }
+        assertThat(positions).hasSize(sent.size());
     }
 
     @Test

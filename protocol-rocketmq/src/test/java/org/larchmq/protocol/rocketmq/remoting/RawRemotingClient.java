@@ -197,6 +197,11 @@ public final class RawRemotingClient {
                         || response.code() == ResponseCode.PULL_RETRY_IMMEDIATELY)
                 && !Thread.currentThread().isInterrupted());
         assertThat(response.code()).as(() -> new String(lastResponse, UTF_8)).isZero();
+        return firstMessage(response);
+    }
+
+    static Received firstMessage(Command response) {
+        assertThat(response.code()).isZero();
         ByteBuffer message = response.body();
         ByteReader in = new ByteReader(message);
         in.skip(84);
