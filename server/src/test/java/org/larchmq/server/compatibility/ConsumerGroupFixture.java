@@ -4,9 +4,7 @@ import static org.larchmq.server.compatibility.FixtureBroker.CENTURY;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.larchmq.server.compatibility.RemotingClient.Received;
 
@@ -113,10 +111,9 @@ final class ConsumerGroupFixture implements FeatureFixture {
     static List<String> withoutResends(List<String> recorded) {
         int first = recorded.indexOf("# group billing of " + INVOICES);
         List<String> kept = new ArrayList<>(recorded.subList(0, first));
-        Set<String> seen = new HashSet<>();
         for (String line : recorded.subList(first, recorded.size())) {
-            if (line.startsWith("#")) seen.clear();
-            if (seen.add(line.split(" \\| ", 2)[0])) kept.add(line.replace("beginning: 13", "beginning: 10"));
+            boolean isCopy = line.startsWith("old ") && kept.get(kept.size() - 1).startsWith("new ");
+            if (!isCopy) kept.add(line.replace("beginning: 13", "beginning: 10"));
         }
         return kept;
     }
