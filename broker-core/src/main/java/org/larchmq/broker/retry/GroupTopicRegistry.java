@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.session.ConsumerRequest;
@@ -20,6 +21,11 @@ import org.larchmq.routing.GroupTopicNames;
 public final class GroupTopicRegistry {
     private final ShardState state;
     private final Topology topology;
+    private Map<String, Set<String>> topicsByGroup = Map.of();
+    private @Nullable Version indexed;
+
+    /** Changes whenever a durable subscription or its definition is added or removed. */
+    private record Version(int nextId, int subscriptions, long metadata) {}
 
     public GroupTopicRegistry(ShardState state, Topology topology) {
         this.state = state;
@@ -58,13 +64,17 @@ public final class GroupTopicRegistry {
         topology.removal().delete(topic);
     }
 
-    /** Returns each group's topics, as far as this shard knows them, without retry topics. Visits all subscriptions. */
+    /** Returns each group's topics, as far as this shard knows them, without retry topics. Read-only. */
     public Map<String, Set<String>> topicsByGroup() {
+        var current = new Version(state.nextId(), state.durableSubscriptions(), topology.ownership().nextVersion());
+        if (current.equals(indexed)) return topicsByGroup;
         Map<String, Set<String>> topics = new HashMap<>();
         for (Subscription local : topology.subscriptions().durable())
             add(topics, local.terms(), local.destination().name());
         for (SubscriptionDefinition defined : topology.ownership().definitions())
             add(topics, defined.terms(), defined.topic());
+        indexed = current;
+        topicsByGroup = topics;
         return topics;
     }
 

@@ -16,6 +16,8 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.Found;
 import org.larchmq.broker.session.Found.MessageState;
+import org.larchmq.broker.session.GroupMember;
+import org.larchmq.broker.session.GroupRequest;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.PositionAnswer.Batch;
@@ -145,7 +147,12 @@ class RetryTopicTest extends PositionedOrders {
     @Test
     void dueRetryFollowsItsGroupToAcknowledgingConsumers() {
         failFirst();
+        var orders = List.of(new GroupMember.Subscription(DestinationKind.TOPIC, "orders", "TAG", "*", 1));
+        var join = new GroupRequest.Join("billing", new GroupMember("id", "", "", 0, true, false, "", orders));
+        succeed(then -> producer.session.groups(producer.request(then), join));
         pass(12_000);
+        assertThat(broker.dispatcher().consumers(subscription())).isOne();
+        assertThat(counts(RETRIES)).as("while its consumers pull").containsExactly(1);
         Worker member = acknowledgingMember("", PLENTY);
         pass(2_000);
         assertThat(member.client.deliveries).extracting(each -> each.count()).containsExactly(2);

@@ -117,7 +117,7 @@ public final class Publisher {
     /** Stores all messages or none, and reports their ids when they are durable. */
     public void send(String topic, List<RocketMessage> messages, Reply reply, Consumer<Stored> stored) {
         List<MessageBuilder> builders = new ArrayList<>(messages.size());
-        for (RocketMessage message : messages) builders.add(StoredForm.toBuilder(message));
+        for (RocketMessage message : messages) builders.add(StoredForm.toBuilder(message, session.supportsPositions()));
         List<MessageId> ids = new ArrayList<>(messages.size());
         Consumer<Answer> done = answer -> {
             if (answer instanceof Answer.Refused refused) {

@@ -44,6 +44,11 @@ public final class StoredForm {
 
     /** @throws ProtocolException if a property is not allowed */
     public static MessageBuilder toBuilder(RocketMessage message) {
+        return toBuilder(message, true);
+    }
+
+    /** @param isUpgraded false below feature level 3, where a leader of release 0.3 must recognize the message's resend */
+    public static MessageBuilder toBuilder(RocketMessage message, boolean isUpgraded) {
         MessageBuilder builder = new MessageBuilder()
                 .timestamp(message.bornMillis())
                 .deliveryTime(message.deliveryMillis())
@@ -62,19 +67,21 @@ public final class StoredForm {
         return builder.opaque(
                 OptionalHeaders.ROCKETMQ,
                 ByteBuffer.allocate(Integer.BYTES + encoded.remaining())
-                        .putInt(checksum(message))
+                        .putInt(checksum(message, isUpgraded))
                         .put(encoded)
                         .array());
     }
 
     /** The properties are sorted, because the Go client writes them in another order at each attempt. */
-    private static int checksum(RocketMessage message) {
+    private static int checksum(RocketMessage message, boolean isUpgraded) {
         CRC32C checksum = new CRC32C();
         checksum.update(message.body().duplicate());
-        new TreeMap<>(message.properties()).forEach((name, value) -> {
-            checksum.update(BEFORE_NAME);
+        Map<String, String> properties = isUpgraded ? new TreeMap<>(message.properties()) : message.properties();
+        properties.forEach((name, value) -> {
+            if (name.equals(SystemProperties.KEY_PER_SEND)) return;
+            if (isUpgraded) checksum.update(BEFORE_NAME);
             checksum.update(name.getBytes(UTF_8));
-            checksum.update(BEFORE_VALUE);
+            if (isUpgraded) checksum.update(BEFORE_VALUE);
             checksum.update(value.getBytes(UTF_8));
         });
         return (int) checksum.getValue();

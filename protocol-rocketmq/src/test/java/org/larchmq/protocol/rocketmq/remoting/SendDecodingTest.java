@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -64,5 +67,16 @@ class SendDecodingTest {
         assertThat(delivered.body()).isEqualTo(sent.body());
         assertThat(RemotingMessages.encode("topic", delivered, 0, 0, 0, HOST).remaining())
                 .isGreaterThan(sent.body().remaining());
+    }
+
+    @Test
+    void checksumIsThatOfTheOlderLeadersUntilTheClusterIsUpgraded() {
+        Map<String, String> properties = RemotingMessages.parseProperties("b\1x\2UNIQ_KEY\1K\2__KEY_PER_SEND\1\2");
+        ByteBuffer body = StandardCharsets.UTF_8.encode("body");
+        var message = new RocketMessage(properties, body, 0, 0, ByteBuffer.allocate(0), 0, 0, 0);
+        byte[] id = new DeduplicationId().read(StoredForm.toBuilder(message, false).encode(1, 1, body));
+        CRC32C expected = new CRC32C();
+        expected.update(StandardCharsets.UTF_8.encode("bodybxUNIQ_KEYK"));
+        assertThat(ByteBuffer.wrap(id).getInt(id.length - Integer.BYTES)).isEqualTo((int) expected.getValue());
     }
 }
