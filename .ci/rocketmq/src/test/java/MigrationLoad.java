@@ -140,6 +140,7 @@ public final class MigrationLoad implements TransactionListener {
         consumer.setNamesrvAddr(nameServer);
         consumer.setInstanceName("application"); // inherits the queue locks that its predecessor has left
         if (isLoad) consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.setMaxReconsumeTimes(1_000);
         consumer.setConsumeThreadMin(6);
         consumer.setMqClientApiTimeout(TIMEOUT_MILLIS);
         consumer.setPersistConsumerOffsetInterval(1_000);
