@@ -7,6 +7,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.loop.WarningPace;
@@ -90,6 +91,7 @@ public final class DeadLetterPublisher {
                 return;
             }
         }
+        shard.state().deadLetters().alreadyPublished().clear();
         isScheduled = false;
     }
 
@@ -101,7 +103,8 @@ public final class DeadLetterPublisher {
         long end = lane.logged().endOffset();
         int bytes = 0;
         for (int read = 0; row < end && read < MESSAGES_PER_STEP && bytes < BYTES_PER_STEP; read++) {
-            bytes += publish(new WaitingMessage(pending, priority, row, false));
+            if (!shard.state().deadLetters().alreadyPublished().remove(new FirstOffset(queueId, priority, row)))
+                bytes += publish(new WaitingMessage(pending, priority, row, false));
             nextRows[priority] = row + 1;
             row = pending.logged(priority).firstUnsettledFrom(row + 1);
         }

@@ -14,6 +14,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.FanOut;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
@@ -32,6 +33,7 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
+import org.larchmq.routing.GroupTopicNames;
 
 /**
  * Gives an imported message the state that it had where it was exported: the subscriptions in which it is pending, whether it
@@ -174,6 +176,8 @@ final class ImportedHolders {
                 holder,
                 message,
                 new MessageForwarded(holder.id(), holder.id(), 0, queueOffset, detour, fanOut, content));
+        if (message.isPublished() && !holder.isTopic() && !GroupTopicNames.deadLetterTopicOf(trail).isEmpty())
+            state.deadLetters().alreadyPublished().add(new FirstOffset(holder.id(), content.priority(), queueOffset));
     }
 
     /** Appends a message's entry with its original store time, by which seeks find it and retention trims it. */

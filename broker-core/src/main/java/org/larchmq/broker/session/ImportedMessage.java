@@ -18,6 +18,7 @@ import org.larchmq.message.Trail;
  * @param isNew          whether it is admitted like a sent message; otherwise it is a copy, which stays unchanged
  * @param storedAtMillis when a broker first stored it; 0 for now
  * @param retainedSinceMillis the start of the retained range that it was exported from; 0 if unknown
+ * @param isPublished    for a dead letter: whether its group's dead-letter topic is imported too, and has had it
  */
 @NullMarked
 public record ImportedMessage(
@@ -31,10 +32,11 @@ public record ImportedMessage(
         boolean isNew,
         long storedAtMillis,
         long retainedSinceMillis,
-        MessageRef content) {
+        MessageRef content,
+        boolean isPublished) {
     /** A message for a queue, or for all subscriptions of a topic. */
     public ImportedMessage(boolean isTopic, String name, MessageRef content) {
-        this(isTopic, name, List.of(), false, true, null, null, false, 0, 0, content);
+        this(isTopic, name, List.of(), false, true, null, null, false, 0, 0, content, false);
     }
 
     /** Whether it returns to particular subscriptions or to retention, instead of being published. */

@@ -1,11 +1,13 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.ForwardEntry.DeadLettersPublished;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -23,7 +25,13 @@ public final class DeadLetterProgress implements StatePart {
 
     private final Map<Integer, DeadLettersPublished> byPriority = new TreeMap<>();
     private Consumer<Trail> listener = trail -> {};
+    private final Set<FirstOffset> alreadyPublished = new HashSet<>();
     private boolean isChanged;
+
+    /** The rows that an import has stored together with their copies, until they are examined. A crash forgets them. */
+    public Set<FirstOffset> alreadyPublished() {
+        return alreadyPublished;
+    }
 
     /** The first row of a lane that has not been examined. */
     public long nextRow(int queueId, int priority) {

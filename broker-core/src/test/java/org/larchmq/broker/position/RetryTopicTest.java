@@ -208,7 +208,7 @@ class RetryTopicTest extends PositionedOrders {
         byte[] encoded = message().dueAfter(5_000).encode(1, clock.currentTimeMillis());
         var trail = new Trail(DestinationKind.TOPIC, "orders", GROUP, "", "", 7, 0, "", 0);
         var content = new MessageRef(ByteBuffer.wrap(encoded), 0, encoded.length);
-        var retry = new ImportedMessage(true, RETRIES, List.of(), false, true, trail, null, false, 0, 0, content);
+        var retry = new ImportedMessage(true, RETRIES, List.of(), false, true, trail, null, false, 0, 0, content, false);
         broker.administer(admin -> admin.changes().importMessages(List.of(retry), "", false));
         assertRetriedAfter(5_000, 7);
     }

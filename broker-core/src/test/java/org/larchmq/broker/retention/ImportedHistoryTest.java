@@ -30,7 +30,8 @@ class ImportedHistoryTest extends RetainedOrders {
                     false,
                     since + day * DAY,
                     since,
-                    encoded("any"));
+                    encoded("any"),
+                    false);
             broker.administer(admin -> admin.changes().importMessages(List.of(imported), "", false));
         }
 

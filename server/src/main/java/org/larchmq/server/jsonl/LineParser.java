@@ -61,6 +61,7 @@ public final class LineParser {
             "subscription",
             "clientId",
             "orphaned",
+            "published",
             "reason",
             "cause",
             "attempts",
@@ -117,7 +118,8 @@ public final class LineParser {
                 isNew,
                 storedAtMillis,
                 fields.deadline("retainedSince"),
-                encode(fields, isBodyUploaded));
+                encode(fields, isBodyUploaded),
+                trail.flatMap(given -> given.flag("published")).orElse(false));
         if (message.consumed() && !subscriptions.isEmpty())
             throw LineFields.mustBe("consumed", "left out if there is a subscription");
         boolean isScheduled = message.content().deliveryTimeMillis() > System.currentTimeMillis();

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
@@ -34,6 +37,10 @@ public final class Exporter {
     private final Map<String, Object> filter;
     private final OutputStream out;
     private final Consumer<String> skipped;
+    private final Instant started = Instant.now();
+    /** The dead-letter topics of groups whose messages are exported, so that an import must not fill them again. */
+    private final Set<String> deadLetterTopics = new HashSet<>();
+
     private boolean isOfRelease03;
     private long messages;
     private long definitions;
@@ -77,6 +84,10 @@ public final class Exporter {
     public void exportDestinations(List<Address> named, boolean withDefinitions, boolean isComplete)
             throws IOException {
         List<Address> addresses = named.isEmpty() ? PageCursor.destinations(client) : named;
+        for (Address address : addresses) {
+            if (!address.isTopic() || !GroupTopicNames.isDeadLetters(address.name())) continue;
+            if (isComplete || !PageCursor.backlogs(client, address).isEmpty()) deadLetterTopics.add(address.name());
+        }
         Map<Address, Object> retainedSince = new HashMap<>();
         if (withDefinitions || isComplete) {
             for (Map<String, Object> row : new PageCursor(client, "destination retention", Map.of()).remaining())
@@ -209,7 +220,7 @@ public final class Exporter {
         }
     }
 
-    private static Map<String, @Nullable Object> line(
+    private Map<String, @Nullable Object> line(
             Map<String, Object> source, Map<String, Object> state, Item message) {
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("destination", String.valueOf(source.get("queue")));
@@ -228,7 +239,7 @@ public final class Exporter {
                 && LineParser.asksForLaterDelivery(Json.object(message.fields().get("properties")));
     }
 
-    private static Map<String, Object> trail(Item message) {
+    private Map<String, Object> trail(Item message) {
         Map<String, Object> trail =
                 new LinkedHashMap<>(Json.object(message.state().get("trail")));
         trail.remove("rootCause"); // derived from the cause, so it is not part of the file format
@@ -236,6 +247,17 @@ public final class Exporter {
         if (message.stored().get("deadLetteredBy") instanceof Map<?, ?> subscription)
             trail.putAll(Json.of("subscription", subscription.get("name"), "clientId", subscription.get("client")));
         else if (!lacksClientIds && !"".equals(trail.get("subscription"))) trail.put("orphaned", true);
+        if (isPublished(trail)) trail.put("published", true);
         return trail;
+    }
+
+    /** A later dead letter may have reached its group's topic after that was exported. */
+    private boolean isPublished(Map<String, Object> trail) {
+        String origin = String.valueOf(trail.get("origin")).replaceFirst("^topic://", "");
+        String group = GroupTopicNames.groupOf(String.valueOf(trail.get("subscription")), origin);
+        return deadLetterTopics.contains(GroupTopicNames.DEAD_LETTERS + group)
+                && !"".equals(trail.get("reason"))
+                && trail.get("at") instanceof String at
+                && Instant.parse(at).isBefore(started);
     }
 }

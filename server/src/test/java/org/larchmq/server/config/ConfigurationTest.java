@@ -164,7 +164,7 @@ class ConfigurationTest {
         settings.destinations()
                 .ofAll()
                 .forEach((setting, text) -> assertThat(text).as(setting.name()).isEqualTo(texts.get(setting.name())));
-        assertThat(settings.destinations().ofAll()).hasSize(4);
+        assertThat(settings.destinations().ofAll()).hasSize(5);
         TlsSettings tls = settings.tls();
         assertThat(tls.port()).isEqualTo(1012);
         assertThat(tls.insecure()).isTrue();
