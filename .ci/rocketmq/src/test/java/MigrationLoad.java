@@ -140,7 +140,6 @@ public final class MigrationLoad implements TransactionListener {
         consumer.setNamesrvAddr(nameServer);
         consumer.setInstanceName("application"); // inherits the queue locks that its predecessor has left
         if (isLoad) consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-        consumer.setMaxReconsumeTimes(1_000);
         consumer.setConsumeThreadMin(6);
         consumer.setMqClientApiTimeout(TIMEOUT_MILLIS);
         consumer.setPersistConsumerOffsetInterval(1_000);
@@ -160,10 +159,10 @@ public final class MigrationLoad implements TransactionListener {
         consumers.add(consumer);
     }
 
-    /** Under load, some messages fail once, some always, and some become dead letters. */
+    /** Under load, some messages fail once, some 15 times, and some become dead letters. */
     private ConsumeConcurrentlyStatus handle(String group, MessageExt message, ConsumeConcurrentlyContext context) {
         int kind = Integer.parseInt(message.getKeys()) % 97;
-        if (!isLoad || kind > 2 || (kind == 2 && message.getReconsumeTimes() > 0)) {
+        if (!isLoad || kind > 2 || message.getReconsumeTimes() >= (kind == 2 ? 1 : 15)) {
             print(group, message);
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         }
