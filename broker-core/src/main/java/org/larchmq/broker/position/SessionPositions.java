@@ -190,11 +190,19 @@ public final class SessionPositions {
 
     private QueueView view(Destination topic, PositionRequest request, int id) {
         int queue = services.ids.queueOf(topic.name(), id);
-        if (queue < 0 || queue >= PositionRequest.MAX_QUEUES) {
-            throw new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE, topic + " has the queues 0 to " + (TopicQueues.readQueues(services.policy, topic) - 1) + ", not " + queue);
-        }
+        if (queue < 0 || queue >= PositionRequest.MAX_QUEUES) throw missingQueue(topic, queue);
+        boolean readsUnusedQueue = request instanceof Read && queue >= topic.positions().usedQueues();
+        if (readsUnusedQueue && queue >= queueCount(topic)) throw missingQueue(topic, queue);
         return new QueueView(topic.positions(), group(topic, request), queue);
+    }
+
+    private int queueCount(Destination topic) {
+        return Math.max(TopicQueues.readQueues(services.policy, topic), services.ids.countHere(topic.name()));
+    }
+
+    private ProtocolException missingQueue(Destination topic, int queue) {
+        return new ProtocolException(
+                ErrorCode.ILLEGAL_STATE, topic + " has the queues 0 to " + (queueCount(topic) - 1) + ", not " + queue);
     }
 
     // ---- requests
@@ -242,8 +250,7 @@ public final class SessionPositions {
     }
 
     private Answer describe(Destination topic, PositionRequest request) {
-        int queues = Math.max(TopicQueues.readQueues(services.policy, topic), services.ids.countHere(topic.name()));
-        List<PositionAnswer.Range> ranges = IntStream.range(0, queues)
+        List<PositionAnswer.Range> ranges = IntStream.range(0, queueCount(topic))
                 .mapToObj(queue -> topic.positions() == null
                         ? new PositionAnswer.Range(0, 0, 0, NONE, NONE, NONE)
                         : new QueueView(topic.positions(), group(topic, request), queue).range(shard.log()))
