@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +23,8 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
 /**
  * Like {@link CompatibilityLoad}, with RocketMQ's own client; its arguments are the name servers and NAME. Each round sends a
  * numbered message and resends an earlier one. One group consumes throughout. Another is absent until the end, and must then get
- * every number exactly once.
+ * every number exactly once. From feature level 3 on, resends are stored: once the file NAME.upgrading exists, the load sends
+ * a message again only after an error, and it may then arrive once per attempt.
  */
 public final class ConsumerGroupLoad {
     private static final String TOPIC = "shipments";
@@ -60,12 +62,18 @@ public final class ConsumerGroupLoad {
         }
         leaving.shutdown();
 
+        Map<Integer, Integer> allowedCopies = new HashMap<>();
         List<Message> sent = new ArrayList<>();
         try (OutputStream progress = Files.newOutputStream(Path.of(name + ".progress"))) {
             while (!Files.exists(Path.of(name + ".stop"))) {
                 sent.add(numbered(sent.size() + 1));
-                send(producer, sent.get(sent.size() - 1));
-                send(producer, sent.get(sent.size() / 2));
+                if (Files.exists(Path.of(name + ".upgrading"))) {
+                    producer.setRetryTimesWhenSendFailed(0); // so that every attempt is counted
+                    allowedCopies.put(sent.size(), send(producer, sent.get(sent.size() - 1)));
+                } else {
+                    send(producer, sent.get(sent.size() - 1));
+                    send(producer, sent.get(sent.size() / 2));
+                }
                 awaitAll("online", online, sent.size());
                 progress.write('.');
                 Thread.sleep(PAUSE_MILLIS);
@@ -75,23 +83,25 @@ public final class ConsumerGroupLoad {
         consume(nameServers, "absent", absent);
         awaitAll("absent", absent, sent.size());
         absent.forEach((number, deliveries) -> {
-            if (number != PROBE && deliveries != 1)
+            if (number != PROBE && deliveries > allowedCopies.getOrDefault(number, 1))
                 throw new AssertionError("message " + number + " came " + deliveries + " times");
         });
-        System.out.printf("%s: %d confirmed and received by both groups, as many resends dropped%n", name, sent.size());
+        System.out.printf(
+                "%s: %d confirmed and received by both groups, %d resends dropped%n",
+                name, sent.size(), sent.size() - allowedCopies.size());
     }
 
     private static Message numbered(int number) {
         return new Message(TOPIC, Integer.toString(number).getBytes(UTF_8));
     }
 
-    /** The same object keeps its unique key, so repeating a send is safe. */
-    private static void send(DefaultMQProducer producer, Message message) throws Exception {
+    /** Returns the number of attempts. The same object keeps its unique key. */
+    private static int send(DefaultMQProducer producer, Message message) throws Exception {
         Instant deadline = Instant.now().plus(TIMEOUT);
-        while (true) {
+        for (int attempts = 1; ; attempts++) {
             try {
                 producer.send(message);
-                return;
+                return attempts;
             } catch (MQClientException | MQBrokerException | RemotingException e) {
                 if (Instant.now().isAfter(deadline)) throw e;
                 Thread.sleep(10 * PAUSE_MILLIS);
