@@ -93,21 +93,21 @@ def workspace(build=build_clients):
 
 class Broker:
     REDELIVERY = ["redelivery.delays=100ms"]
+    TLS = ["amqp.tlsPort=0", "tls.certificate=../tls/certificate.pem", "tls.key=../tls/key.pem", "tls.trust=../tls/certificate.pem"]
 
     def __init__(self, number: int, *options: str, port: int = 0, home: Path = HOME):
         self.home = home
         self.data = f"data{number}"
         Path(self.data).mkdir(mode=0o700, exist_ok=True)
         self.log = Path(f"broker{number}-{len(processes)}.log")
-        settings = ["amqp.port=0", "amqp.tlsPort=0", *self.REDELIVERY, "tls.certificate=../tls/certificate.pem",
-                    "tls.key=../tls/key.pem", "tls.trust=../tls/certificate.pem"]
+        settings = ["amqp.port=0", *self.REDELIVERY, *self.TLS]
         with self.log.open("w") as log:
             self.process = start(home / "bin/larchmq", "start", "--data", self.data, f"--port={port}",
                                  *(f"--set={setting}" for setting in settings), *options, stdout=log, stderr=log,
                                  env=os.environ | {"LARCHMQ_JAVA_OPTS": " ".join(["-Xmx512m", *JVM])})
         self.native_url = self.await_log(r"LarchMQ ready on (\S+)")[1]
         self.port = int(self.await_log(r"amqp.port is open on \S+:(\d+)")[1])
-        self.tls_port = int(self.await_log(r"amqp.tlsPort is open on \S+:(\d+)")[1])
+        self.tls_port = int(self.await_log(r"amqp.tlsPort is open on \S+:(\d+)")[1]) if self.TLS else None
 
     def await_log(self, pattern: str) -> re.Match:
         def found():

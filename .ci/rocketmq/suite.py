@@ -4,7 +4,6 @@ The program prints "ok NAME" or "FAILED NAME" for each scenario, and "differs CA
 two brokers. With "expire TOPIC" and "retain TOPIC" it asks to end and to restore a topic's retention, and waits for the line "done".
 """
 import os
-import re
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -23,8 +22,16 @@ OPTIONS = [
     "-Drocketmq.client.rebalance.lockInterval=2000", "-Drocketmq.client.unlockDelayTimeMills=1000",
     # On a busy machine, the fixed timeout of 1 s for a lock would cut connections that no scenario meant to cut.
     "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false",
-    "-Drocketmq.client.logLevel=WARN", "-Drocketmq.log.level=WARN", "-Xmx768m",
+    "-Xmx768m",
 ]
+
+
+def client_command(version: str, main_class: str, *options: str) -> list:
+    """Version 5 has its own copy of Logback, in another package."""
+    prefix = "" if version == "remoting4" else "rmq."
+    command, *arguments = java(HERE / version, main_class)
+    return [command, f"-D{prefix}logback.configurationFile={HERE / version}/logback.xml",
+            "-Drocketmq.client.logUseSlf4j=true", *options, *arguments]
 
 
 class LarchMQ(Broker):
@@ -33,13 +40,19 @@ class LarchMQ(Broker):
 
     def __init__(self, number: int, *options: str, **keywords):
         super().__init__(number, PATIENT, *options, **keywords)
-        self.address = f"127.0.0.1:{self.ports['remoting'][1]}"
+        self.address = f"127.0.0.1:{self.ports['remoting'][-1]}"
 
     def expire(self, topic: str) -> None:
         self.administer("destination", "set", f"topic://{topic}", "retention.time", "1s")
 
     def retain(self, topic: str) -> None:
         self.administer("destination", "set", f"topic://{topic}", "retention.time", "3d")
+
+
+class Replica(LarchMQ):
+    """Without TLS: each relayed connection would cost a handshake, which on a busy machine outlasts the clients' fixed timeouts."""
+    TLS = []
+    PORTS = {"remoting": ("rocketmq.port",)}
 
 
 class Cluster:
@@ -53,7 +66,7 @@ class Cluster:
 
     def start(self, index: int, home: Path, *options: str) -> LarchMQ:
         port = self.ports[index]
-        return LarchMQ(index + 1, "--cluster=soak", f"--set=rocketmq.port={port + 6}", *options, port=port, home=home)
+        return Replica(index + 1, "--cluster=soak", f"--set=rocketmq.port={port + 6}", *options, port=port, home=home)
 
     def restart(self, index: int, home: Path) -> None:
         self.brokers[index].process.terminate()
@@ -69,11 +82,11 @@ def run_client(version: str, broker, pattern: str, slow: bool) -> tuple:
     """Returns the report of the failures, and the names of the differences."""
     module, kind = HERE / version, type(broker).__name__
     compile_java(module / "target/dependency", module / "target/classes", *sorted(SOURCES.glob("remoting/*.java")), package="remoting")
-    command, *arguments = java(module, "remoting.Suite")
+    command = client_command(version, "remoting.Suite", *OPTIONS)
     home = Path(f"{version}-{broker.address.partition(':')[2]}")
     home.mkdir(exist_ok=True)
     began = time.monotonic()
-    process = start(command, *OPTIONS, *arguments, pattern, str(slow), cwd=home, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+    process = start(*command, pattern, str(slow), cwd=home, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                     stderr=subprocess.STDOUT, env=os.environ | {"NAMESRV_ADDR": broker.address, "BROKER": kind.lower()})
     passed, report, differences = 0, "", set()
     with (home / "output.log").open("w", buffering=1) as log:
@@ -87,7 +100,7 @@ def run_client(version: str, broker, pattern: str, slow: bool) -> tuple:
                 differences.add(rest)
             elif word == "ok":
                 passed += 1
-            elif not re.match(r"\[\S+] (DEBUG|INFO|WARN) ", rest):  # version 4.9 logs to standard output
+            else:
                 report += line
     print(f"{passed} {version} scenarios passed on {kind} in {time.monotonic() - began:.0f} s", flush=True)
     has_failed = process.wait() != 0 or "FAILED " in report or not passed

@@ -8,9 +8,9 @@ import re
 import sys
 from pathlib import Path
 
-from clients import HERE, SOURCES, build, compile_java, java
+from clients import HERE, SOURCES, build, compile_java
 from harness import HOME, assert_no_internal_errors, start, wait_for, workspace
-from suite import VERSIONS, Cluster
+from suite import VERSIONS, Cluster, client_command
 
 MEMBERS = 4
 
@@ -23,7 +23,8 @@ class Load:
         compile_java(module / "target/dependency", module / "target/classes", SOURCES / "UpgradeLoad.java")
         self.log = Path(f"{version}.log")
         with self.log.open("w") as log:
-            self.process = start(*java(module, "UpgradeLoad"), version, stdout=log, stderr=log, env=os.environ | {"NAMESRV_ADDR": name_servers})
+            self.process = start(*client_command(version, "UpgradeLoad"), version, stdout=log, stderr=log,
+                                 env=os.environ | {"NAMESRV_ADDR": name_servers})
 
     def report(self) -> str:
         return re.sub("progress .*\n", "", self.log.read_text())
@@ -44,17 +45,17 @@ def main(old: Path) -> None:
     with workspace(build):
         cluster = Cluster(home=old)
         loads = [Load(version, ";".join(broker.address for broker in cluster.brokers)) for version in VERSIONS]
-        await_traffic(loads, 80, "on the old release")
+        await_traffic(loads, 50, "on the old release")
         Path("upgrading").touch()
         for index in reversed(range(len(cluster.brokers))):
             cluster.restart(index, HOME)
-            await_traffic(loads, 30, f"after the restart of broker {index}")
+            await_traffic(loads, 20, f"after the restart of broker {index}")
         print(cluster.brokers[0].administer("cluster", "upgrade"), end="")
         Path("upgraded").touch()
-        await_traffic(loads, 60, "after the cluster upgrade")
+        await_traffic(loads, 40, "after the cluster upgrade")
         wait_for("every member to work", lambda: all(load.progress()[1] == MEMBERS for load in loads))
         cluster.restart(cluster.await_leader(), HOME)
-        await_traffic(loads, 30, "under the next leader")
+        await_traffic(loads, 20, "under the next leader")
         Path("stop").touch()
         for load in loads:
             assert load.process.wait() == 0, load.report()

@@ -88,7 +88,7 @@ public final class UpgradeLoad {
         }
         for (int number = 1; !hasReached("stop"); number++) {
             sendRound(producer, number);
-            Thread.sleep(200);
+            Thread.sleep(400);
         }
         awaitEverything();
     }

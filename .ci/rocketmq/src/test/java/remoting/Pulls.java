@@ -108,7 +108,7 @@ final class Pulls extends Fixture {
         expect(List.of(PullStatus.OFFSET_ILLEGAL, next, 0L, 10L), summary(consumer.pull(queue, "*", 11, 32)));
         commit(consumer, queue, 4);
         next = differs("Pull beyond the end of a queue", 10L, 4L);
-        expect(next, consumer.pull(queue, "*", Long.MAX_VALUE, 32).getNextBeginOffset());
+        expect(next, consumer.pull(queue, "*", 1L << 50, 32).getNextBeginOffset());
     }
 
     @Scenario

@@ -13,16 +13,17 @@ import java.util.regex.Pattern;
  * scenarios, and whether to include the slow ones. {@code suite.py} describes the output.
  */
 public final class Suite {
-    private static final int CONCURRENT_SCENARIOS = 12;
+    private static final int CONCURRENT_SCENARIOS = 8;
+    /** Retries wait until the JVMs are warm: a client duplicates a failed message unless it is sent back within 5 s. */
     private static final List<Class<? extends Fixture>> AREAS = List.of(
-            Retries.class,
             StartRules.class,
+            Pulls.class,
             Orderly.class,
             Groups.class,
-            Topics.class,
-            Filters.class,
             Sends.class,
-            Pulls.class);
+            Retries.class,
+            Topics.class,
+            Filters.class);
 
     private Suite() {}
 
