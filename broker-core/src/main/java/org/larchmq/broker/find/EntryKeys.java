@@ -42,7 +42,7 @@ final class EntryKeys implements LogIndex.KeyExtractor {
         hashes.accept(indexHash(
                 MessageKeys.hashOfId(MessageLayout.producerId(payload, at), MessageLayout.sequence(payload, at)),
                 false));
-        keys.forEach(
+        keys.forEachWithOverflow(
                 payload,
                 at,
                 (buffer, from, length) -> hashes.accept(indexHash(MessageKeys.hash(buffer, from, length), false)));

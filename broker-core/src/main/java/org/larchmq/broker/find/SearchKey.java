@@ -53,7 +53,7 @@ final class SearchKey {
                 && id.sequence() == MessageLayout.sequence(message, at)) return true;
         boolean[] found = {false};
         new MessageKeys()
-                .forEach(
+                .forEachWithOverflow(
                         message,
                         at,
                         (buffer, from, length) -> found[0] |= length == text.limit()

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,6 +121,15 @@ class RocketMqToolsTest {
         call(UPDATE_TOPIC, "perm", 6);
         client.send("stored", "tag");
         assertThat(call(TOPIC_STATUS)).contains("\"maxOffset\":1");
+    }
+
+    @Test
+    void aMessageIsFoundByTheLastOfManyKeys() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC);
+        String keys = IntStream.range(0, 500).mapToObj(i -> "id" + i).collect(Collectors.joining(" "));
+        call(SEND, "properties", "KEYS\1" + keys + "\2");
+        assertThat(call(QUERY, "key", "id499")).contains(keys).doesNotContain("JMS_LARCH");
     }
 
     @Test

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +97,7 @@ public final class StoredForm {
                 return storeAs(ExtensionRules.GROUP_ID, shorten(value), builder).equals(value);
             }
             case SystemProperties.KEYS -> {
-                return storeAs(ExtensionRules.KEYS, indexedKeys(value), builder).equals(value);
+                return storeKeys(value, builder).equals(value);
             }
             case SystemProperties.PRIORITY -> {
                 builder.priority((int) Math.min(9, SystemProperties.number(name, value)));
@@ -128,17 +128,23 @@ public final class StoredForm {
         return bytes.length <= GroupId.MOST_BYTES ? value : Bodies.digest("SHA-256", ByteBuffer.wrap(bytes));
     }
 
-    private static String indexedKeys(String keys) {
-        return WHITESPACE
+    /** Returns the value of JMS_LARCH_KEYS. */
+    private static String storeKeys(String keys, MessageBuilder builder) {
+        List<String> words = WHITESPACE
                 .splitAsStream(keys.trim())
-                .limit(MessageKeys.MAX_WORDS)
+                .limit(MessageKeys.MAX_WORDS + MessageKeys.MAX_OVERFLOW_WORDS)
                 .map(StoredForm::shorten)
-                .collect(Collectors.joining(" "));
+                .toList();
+        int first = Math.min(words.size(), MessageKeys.MAX_WORDS);
+        if (first < words.size())
+            builder.property(MessageKeys.OVERFLOW_PROPERTY, String.join(" ", words.subList(first, words.size())));
+        return storeAs(ExtensionRules.KEYS, String.join(" ", words.subList(0, first)), builder);
     }
 
     /** @throws ProtocolException if the message is malformed, or too large for RocketMQ clients */
     public static RocketMessage read(MessageReader stored) {
         Map<String, @Nullable Object> typed = stored.properties();
+        typed.remove(MessageKeys.OVERFLOW_PROPERTY);
         int queueId = typed.remove(ImplicitGroup.PROPERTY) instanceof Integer id ? id : RocketMessage.NO_QUEUE;
         Map<String, String> properties = new LinkedHashMap<>();
         typed.forEach((name, value) -> {
