@@ -114,11 +114,25 @@ class RocketMqToolsTest {
     }
 
     @Test
+    void aGroupWithTheDashboardsDefaultsIsListedUntilItIsDeleted() throws IOException {
+        broker.call("permission grant", "role", "loopback", "permissions", "all", "pattern", "#");
+        var options = Json.of("groupName", name, "consumeTimeoutMinute", 10, "whichBrokerWhenConsumeSlowly", 0);
+        try {
+            client.call(UPDATE_GROUP, Json.text(options)).requireSuccess();
+            assertThat(call(TOPICS)).contains("%RETRY%" + name);
+            call(DELETE_GROUP, "groupName", name);
+            assertThat(call(TOPICS)).doesNotContain(name);
+        } finally {
+            broker.call("permission revoke", "role", "loopback", "permissions", "all", "pattern", "#");
+        }
+    }
+
+    @Test
     void aReadOnlyTopicRefusesSends() throws IOException {
         grant("all");
         call(UPDATE_TOPIC, "perm", 4);
         assertThatThrownBy(() -> client.send("refused", "tag")).hasMessageContaining("read-only");
-        call(UPDATE_TOPIC, "perm", 6);
+        call(UPDATE_TOPIC, "perm", 7);
         client.send("stored", "tag");
         assertThat(call(TOPIC_STATUS)).contains("\"maxOffset\":1");
     }

@@ -29,9 +29,7 @@ public final class GroupAdmin {
             new Option("retryMaxTimes", 16, RETRY_REMEDY),
             new Option("retryQueueNums", 1, "leave it out"),
             new Option("brokerId", 0, "leave it out"),
-            new Option("whichBrokerWhenConsumeSlowly", 1, "leave it out"),
             new Option("groupSysFlag", 0, "leave it out"),
-            new Option("consumeTimeoutMinute", 15, "set the timeout in the consumer"),
             new Option("notifyConsumerIdsChangedEnable", true, "leave it out"));
 
     private final AdminSession session;

@@ -22,6 +22,10 @@ import org.larchmq.routing.GroupTopicNames;
 @NullMarked
 public final class TopicAdmin {
     private static final int READ = 4, READ_WRITE = 6;
+
+    /** The dashboard sets this bit by default. It matters only on the template of new topics, which we do not have. */
+    private static final int INHERIT = 1;
+
     private static final String READ_ONLY = DestinationSettings.READ_ONLY.name();
 
     /** What holds for every topic: it takes all these types of messages, and is not compacted. */
@@ -125,7 +129,7 @@ public final class TopicAdmin {
                 && readQueues == session.layout(topic).readQueues();
         if (readQueues != queues && !keepsReadQueues)
             throw unsupported("the read queues follow from the write queues; ask for the same number of both");
-        long perm = request.number("perm", READ_WRITE);
+        long perm = request.number("perm", READ_WRITE) & ~INHERIT;
         if (perm != READ && perm != READ_WRITE)
             throw unsupported("perm must be 6, or 4 for read-only; stop consumers with `larchmq destination pause`");
         if (request.number("topicSysFlag", 0) != 0) throw unsupported("there are no unit topics; leave the flag out");
@@ -140,7 +144,7 @@ public final class TopicAdmin {
 
     private String configure(String topic, Json request, PositionAnswer.Layout layout) {
         long queues = request.number("writeQueueNums", layout.writeQueues());
-        long perm = request.number("perm", perm(layout));
+        long perm = request.number("perm", perm(layout)) & ~INHERIT;
         if (perm != perm(layout)) session.require(Permission.MANAGE, topic);
         if (queues != layout.writeQueues()) {
             if (session.broker().isOverridden(topic, TopicCatalog.QUEUES))

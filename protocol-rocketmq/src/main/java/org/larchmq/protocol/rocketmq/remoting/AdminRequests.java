@@ -258,7 +258,7 @@ final class AdminRequests {
                 "the " + what + " is not connected here; with several shards, ask a broker of the shard that it dials");
     }
 
-    /** The offset message id of a delivered message holds its position, but not its topic. */
+    /** The offset message id of a message holds its position, but not its topic. */
     private Result view(String topic, long commitLogOffset) {
         PackedPosition position = PackedPosition.unpack(commitLogOffset);
         if (position == null || topic.isEmpty() || position.isRetry() != GroupTopicNames.isRetry(topic))
