@@ -124,6 +124,27 @@ class ListingsTest {
                 .containsExactly("eu", "shop", true, 1L);
     }
 
+    @Test
+    void aSubscriptionsRateCountsWhatItSettledInTheLastInterval() {
+        client.subscribe(1, "a", "busy", SimulatedClient.DURABLE, "", 100, reply -> {});
+        client.subscribe(2, "a", "idle", SimulatedClient.DURABLE, "", 0, reply -> {});
+        int topic = client.handle(DestinationKind.TOPIC, "a");
+        for (int i = 1; i <= 12; i++)
+            client.send(topic, SimulatedClient.message(7, i, new byte[1], true, 4, 0), code -> {});
+        broker.run();
+        broker.administer(shard -> listings.sampleRates(1));
+        client.acknowledge(true, reply -> {}, new long[] {1, 1, 10});
+        broker.advance(5_000);
+        broker.administer(shard -> listings.sampleRates(1));
+
+        assertThat(all(after -> listings.subscriptions(ALL, "", Listings.SubscriptionOrder.TOPIC, after, 1)))
+                .extracting("consumedPerSecond")
+                .containsExactly(2.0, 0.0);
+        assertThat(all(after -> listings.subscriptions(ALL, "dl", Listings.SubscriptionOrder.LAG, after, 9)))
+                .extracting("name")
+                .containsExactly("idle");
+    }
+
     private void send(String queue, int messages, long deliverAtMillis) {
         for (int i = 0; i < messages; i++) {
             byte[] message = SimulatedClient.message(7, i, new byte[1], true, 4, 0, null, deliverAtMillis);
