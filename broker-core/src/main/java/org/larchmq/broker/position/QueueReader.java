@@ -81,6 +81,10 @@ final class QueueReader {
                 next = position.offset();
                 break;
             }
+            if (message != null && isRetryOfPausedTopic(view, message)) {
+                next = position.offset();
+                break;
+            }
             if (message != null) {
                 messages.add(message);
                 bytesLeft -= message.sizeBytes();
@@ -94,6 +98,12 @@ final class QueueReader {
         }
         view.topic().count(Traffic.Event.OUT, messages.size());
         return new Batch(Status.READ, messages, next, view.min(), view.max());
+    }
+
+    private boolean isRetryOfPausedTopic(QueueView view, Message message) {
+        if (message.trail() == null || view.group() == null || !view.topic().isRetryTopic()) return false;
+        Destination origin = dispatcher.forwarder().origin(message.trail());
+        return origin != null && dispatcher.pauses().holdsBack(origin, null);
     }
 
     /** Returns null for a message that the reader does not get. */

@@ -49,9 +49,10 @@ final class ReadStep implements PendingRequest.Step {
         Batch batch = redirection(view);
         if (batch == null && from < view.max() && !services.dispatcher.pauses().holdsBack(view.topic(), view.group())) {
             batch = services.reader.read(view, from, read, selector, request.client());
+            boolean isHeldBack = batch.next() == from;
             from = batch.next();
             // a message that the filter rejects does not end a wait
-            if (hasWaited && batch.messages().isEmpty() && from == view.max()) batch = null;
+            if (isHeldBack || (hasWaited && batch.messages().isEmpty() && from == view.max())) batch = null;
         }
         if (batch != null) {
             request.answer(batch);

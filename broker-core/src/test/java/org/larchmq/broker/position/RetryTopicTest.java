@@ -84,6 +84,17 @@ class RetryTopicTest extends PositionedOrders {
         assertThat(pull("audit", "orders")).hasSize(1);
     }
 
+    @Test
+    void pausingATopicPausesItsRetries() {
+        failFirst();
+        set("paused", true);
+        pass(20_000);
+        assertThat(counts(RETRIES)).isEmpty();
+
+        set("paused", false);
+        assertThat(counts(RETRIES)).containsExactly(1);
+    }
+
     @ParameterizedTest
     @CsvSource({"0,0,17", "0,21,21", "3,17,3", "30,2,2"})
     void lowerOfRuleAndClientLimitApplies(int rule, int clientLimit, int deliveries) {

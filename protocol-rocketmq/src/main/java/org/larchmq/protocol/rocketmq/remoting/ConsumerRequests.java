@@ -72,6 +72,9 @@ final class ConsumerRequests {
     /** Handles a consumer's own copy of a failed message that has no position. */
     void sentCopy(SendRequest copy, Response response) {
         String group = GroupTopicNames.ownerOf(copy.topic());
+        // confirming it would let the consumer commit past a message that is neither retried nor dead-lettered
+        if (!emulated.serves(group, copy.properties().getOrDefault(SystemProperties.ORIGINAL_TOPIC, "")))
+            throw ProtocolException.malformed("a failed message must keep its property " + SystemProperties.POSITION);
         String uniqueKey = copy.properties().getOrDefault(SystemProperties.UNIQUE_KEY, "");
         Runnable confirm = () -> response.succeed(Map.of("msgId", "0".repeat(32), "queueId", 0, "queueOffset", 0));
         emulated.retries().sentCopy(group, uniqueKey, copy.isExhausted(), response.unlessRefused(confirm));

@@ -51,6 +51,18 @@ class SendAndRetryTest extends RocketBroker {
     }
 
     @Test
+    void exhaustedCopyThatNamesNoOriginalIsRefused() throws IOException {
+        var copy = Map.of(
+                "topic", "%RETRY%group",
+                "producerGroup", "CLIENT_INNER_PRODUCER",
+                "reconsumeTimes", 2,
+                "maxReconsumeTimes", 1,
+                "properties", RemotingMessages.formatProperties(Map.of("RETRY_TOPIC", topic)));
+
+        assertThat(consumerOf(topic).call(RequestCode.SEND_MESSAGE, copy).code()).isNotZero();
+    }
+
+    @Test
     void largeMessageIsRetriedAndDeadLetteredThroughOtherConnections() throws Exception {
         JMSContext jms = jms();
         JMSConsumer wildcard = jms.createConsumer(jms.createTopic("#"));
