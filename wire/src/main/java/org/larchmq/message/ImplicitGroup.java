@@ -25,7 +25,9 @@ public final class ImplicitGroup {
     public static int queueId(ByteBuffer message, int at, int otherwise) {
         ByteReader in = new ByteReader();
         try {
-            return Values.findProperty(message, at, NAME, in) && in.getUnsignedByte() == Values.INT ? in.getInt() : otherwise;
+            return Values.findProperty(message, at, NAME, in) && in.getUnsignedByte() == Values.INT
+                    ? in.getInt()
+                    : otherwise;
         } catch (ProtocolException malformed) {
             return otherwise;
         }

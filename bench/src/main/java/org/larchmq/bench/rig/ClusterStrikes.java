@@ -35,7 +35,8 @@ record ClusterStrikes(
         List<Node> victims = victims(fault.victims, leader);
         ClusterChanges.Step harm = () -> {
             begin(fault.harm, victims);
-            if (fault.victims == Victims.LEADER && fault.harm.keepsClients()) cluster.awaitLeader(cluster.without(victims));
+            if (fault.victims == Victims.LEADER && fault.harm.keepsClients())
+                cluster.awaitLeader(cluster.without(victims));
         };
         long faultNanos = System.nanoTime();
         if (fault.victims == Victims.FOLLOWERS) {

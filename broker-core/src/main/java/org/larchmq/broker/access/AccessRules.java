@@ -112,8 +112,7 @@ public final class AccessRules {
 
     /** Like {@link #allows}, for a name whose wildcard characters are literal. */
     public boolean allowsLiteral(Caller caller, Permission permission, DestinationKind kind, String name) {
-        return caller.user().equals(Caller.OWNER)
-                || matchLiteral(caller, permission, kind, name) != null;
+        return caller.user().equals(Caller.OWNER) || matchLiteral(caller, permission, kind, name) != null;
     }
 
     /**
@@ -180,7 +179,10 @@ public final class AccessRules {
         if (!readsGroupTopic(permission, kind, name)) return match(caller, permission, matches);
         Match everywhere = match(caller, permission, kind, Wildcards.ZERO_OR_MORE);
         if (everywhere != null || GroupTopicNames.isRetry(name)) return everywhere;
-        return match(caller, permission, matches.and(granted -> granted.canonicalText().contains(GroupTopicNames.DEAD_LETTERS)));
+        return match(
+                caller,
+                permission,
+                matches.and(granted -> granted.canonicalText().contains(GroupTopicNames.DEAD_LETTERS)));
     }
 
     private static boolean readsGroupTopic(Permission permission, DestinationKind kind, String name) {

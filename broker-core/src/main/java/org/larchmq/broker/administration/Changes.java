@@ -75,7 +75,11 @@ public final class Changes {
         this.importer = new MessageImporter(
                 rooms.sends(), rooms.topology().destinations(), rooms.guard().backlogs(), ownership);
         this.copier = new QueueCopier(
-                rooms.shard(), rooms.settings().policy(), rooms.topology(), rooms.positions().assigner(), importer);
+                rooms.shard(),
+                rooms.settings().policy(),
+                rooms.topology(),
+                rooms.positions().assigner(),
+                importer);
     }
 
     /** Creates a destination; false when it exists already. */
@@ -256,7 +260,9 @@ public final class Changes {
     /** See {@link TopicQueues#renumber}. */
     public CompletableFuture<Boolean> renumber(String topic) {
         return committed(() -> TopicQueues.renumber(
-                rooms.shard().journal(), Listings.find(state, true, topic), rooms.shard().clock().currentTimeMillis()));
+                rooms.shard().journal(),
+                Listings.find(state, true, topic),
+                rooms.shard().clock().currentTimeMillis()));
     }
 
     /** See {@link MessageImporter#importIds}. */

@@ -131,7 +131,9 @@ public final class Forwarder {
         return new Trail(
                 origin.kind(),
                 origin.isPattern() || isRetry ? trailOf(message, stored).originName() : origin.name(),
-                isRetry ? retriedName(message, stored) : message.subscription().terms().name(),
+                isRetry
+                        ? retriedName(message, stored)
+                        : message.subscription().terms().name(),
                 damage == null ? why.reason() : damage,
                 why.cause(),
                 why.attempts(),
@@ -145,7 +147,8 @@ public final class Forwarder {
         if (!message.destination().isRetryTopic() || stored.trail() == null) return false;
         String topic = message.destination().name();
         String reader = GroupTopicNames.groupOf(message.subscription().terms().name(), topic);
-        return reader.equals(GroupTopicNames.ownerOf(topic)) && !topic.equals(stored.trail().originName());
+        return reader.equals(GroupTopicNames.ownerOf(topic))
+                && !topic.equals(stored.trail().originName());
     }
 
     /** Returns the destination whose settings decide about a failed or expired message: for a retry, its original topic. */
@@ -305,7 +308,12 @@ public final class Forwarder {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         int subscriptionId = message.subscription().id();
-        forward(message, stored, new Target(message.destination(), subscriptionId), subscriptionId, trailAfterMove(message, stored));
+        forward(
+                message,
+                stored,
+                new Target(message.destination(), subscriptionId),
+                subscriptionId,
+                trailAfterMove(message, stored));
         return true;
     }
 

@@ -43,7 +43,8 @@ public sealed interface PositionEntry extends Entry {
                     "subscriptionId 4, bitmap 8 of the queues without a commit, bitmap 8 of the queues that were reset",
                     GroupQueuesSet::decode)
             .since(FeatureLevel.V3);
-    List<EntryKind> KINDS = List.of(POSITIONS_STARTED, QUEUES_ASSIGNED, POSITIONS_COPIED, GROUP_MOVED, GROUP_QUEUES_SET);
+    List<EntryKind> KINDS =
+            List.of(POSITIONS_STARTED, QUEUES_ASSIGNED, POSITIONS_COPIED, GROUP_MOVED, GROUP_QUEUES_SET);
 
     /** The queue of a row whose message was gone before it got a position. */
     byte NO_QUEUE = -1;
@@ -68,7 +69,8 @@ public sealed interface PositionEntry extends Entry {
      * Gives consecutive rows of one priority their positions. It repeats the counters that it uses, so that an entry which a repair
      * has discarded renumbers nothing.
      */
-    record QueuesAssigned(int topicId, long index, int priority, long firstRow, List<QueueStart> starts, ByteBuffer queues)
+    record QueuesAssigned(
+            int topicId, long index, int priority, long firstRow, List<QueueStart> starts, ByteBuffer queues)
             implements PositionEntry {
         @Override
         public EntryKind kind() {
@@ -77,19 +79,29 @@ public sealed interface PositionEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
-            out.putInt(topicId).putLong(index).putByte(priority).putLong(firstRow).putByte(starts.size());
+            out.putInt(topicId)
+                    .putLong(index)
+                    .putByte(priority)
+                    .putLong(firstRow)
+                    .putByte(starts.size());
             for (QueueStart start : starts) out.putByte(start.queue).putLong(start.offset);
             out.putInt(queues.limit()).putBytes(queues.array(), 0, queues.limit());
         }
 
         static QueuesAssigned decode(ByteReader in) {
             return new QueuesAssigned(
-                    in.getInt(), in.getLong(), in.getByte(), in.getLong(), decodeStarts(in), ByteBuffer.wrap(in.getBytes(in.getSize())));
+                    in.getInt(),
+                    in.getLong(),
+                    in.getByte(),
+                    in.getLong(),
+                    decodeStarts(in),
+                    ByteBuffer.wrap(in.getBytes(in.getSize())));
         }
 
         private static List<QueueStart> decodeStarts(ByteReader in) {
             List<QueueStart> starts = new ArrayList<>();
-            for (int left = in.getUnsignedByte(); left > 0; left--) starts.add(new QueueStart(in.getUnsignedByte(), in.getLong()));
+            for (int left = in.getUnsignedByte(); left > 0; left--)
+                starts.add(new QueueStart(in.getUnsignedByte(), in.getLong()));
             return starts;
         }
     }
@@ -108,7 +120,8 @@ public sealed interface PositionEntry extends Entry {
     }
 
     /** A part of a commit. It names rows, because a replica that is catching up may not have the positions yet. */
-    record GroupMoved(int subscriptionId, int priority, boolean isForward, long firstRow, BitSet rows) implements PositionEntry {
+    record GroupMoved(int subscriptionId, int priority, boolean isForward, long firstRow, BitSet rows)
+            implements PositionEntry {
         @Override
         public EntryKind kind() {
             return GROUP_MOVED;
@@ -117,12 +130,20 @@ public sealed interface PositionEntry extends Entry {
         @Override
         public void encode(ByteWriter out) {
             byte[] bitmap = rows.toByteArray();
-            out.putInt(subscriptionId).putByte(priority).putByte(isForward ? 1 : 0).putLong(firstRow);
+            out.putInt(subscriptionId)
+                    .putByte(priority)
+                    .putByte(isForward ? 1 : 0)
+                    .putLong(firstRow);
             out.putInt(bitmap.length).putBytes(bitmap);
         }
 
         static GroupMoved decode(ByteReader in) {
-            return new GroupMoved(in.getInt(), in.getByte(), in.getByte() != 0, in.getLong(), BitSet.valueOf(in.getBytes(in.getSize())));
+            return new GroupMoved(
+                    in.getInt(),
+                    in.getByte(),
+                    in.getByte() != 0,
+                    in.getLong(),
+                    BitSet.valueOf(in.getBytes(in.getSize())));
         }
     }
 
@@ -146,7 +167,8 @@ public sealed interface PositionEntry extends Entry {
         }
 
         public GroupQueuesSet withReset(int queue, boolean isReset) {
-            return new GroupQueuesSet(subscriptionId, uncommitted, isReset ? reset | (1L << queue) : reset & ~(1L << queue));
+            return new GroupQueuesSet(
+                    subscriptionId, uncommitted, isReset ? reset | (1L << queue) : reset & ~(1L << queue));
         }
 
         /** The bitmap of the queues from 0 to {@code count - 1}. */

@@ -70,7 +70,8 @@ final class MigrationRecords {
     }
 
     void save(Subscription group, List<Long> offsets) {
-        String key = PREFIX + group.destination().name() + "/group/" + group.terms().name();
+        String key =
+                PREFIX + group.destination().name() + "/group/" + group.terms().name();
         write(key, List.of((long) group.id()), offsets);
     }
 

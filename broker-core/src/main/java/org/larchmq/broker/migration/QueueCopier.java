@@ -88,7 +88,9 @@ public final class QueueCopier {
         return new MigrationView(
                 obstacle(name),
                 topic != null && (topic.positions() != null || TopicQueues.hasRocketMqClients(topic)),
-                topic == null || topic.retention() == null ? 0 : topic.retention().messages(),
+                topic == null || topic.retention() == null
+                        ? 0
+                        : topic.retention().messages(),
                 List.copyOf(records.cursors(name).values()),
                 groups,
                 records.brokers());

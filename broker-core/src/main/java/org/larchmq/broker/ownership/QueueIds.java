@@ -53,7 +53,9 @@ public final class QueueIds {
 
     /** A standalone broker on a shard's backup serves its own queues only. */
     private Map<String, byte[]> records() {
-        return sharding.directory().isDetached() ? Map.of() : sharding.metadata().under(PlacementUpdate.QUEUES);
+        return sharding.directory().isDetached()
+                ? Map.of()
+                : sharding.metadata().under(PlacementUpdate.QUEUES);
     }
 
     void refresh() {

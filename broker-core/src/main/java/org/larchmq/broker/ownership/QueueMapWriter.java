@@ -110,7 +110,10 @@ public final class QueueMapWriter {
         }
         QueueMap map = ids.map(topic);
         if (map != null && readers.contains(shard))
-            ownership.update().put(usage.addTo(map, shard, ids.writeQueues(topic))).write();
+            ownership
+                    .update()
+                    .put(usage.addTo(map, shard, ids.writeQueues(topic)))
+                    .write();
         queries.ask(readers, new ShardQuery(ShardQuery.Kind.APPLIED, ""), report -> reply.accept(done()));
     }
 

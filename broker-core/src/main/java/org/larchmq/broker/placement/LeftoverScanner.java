@@ -84,9 +84,11 @@ final class LeftoverScanner {
     private List<String> pendingRetries(List<Destination> lost) {
         return lost.stream()
                 .flatMap(topic -> topic.subscriptions().stream())
-                .map(each -> GroupTopicNames.groupOf(each.terms().name(), each.destination().name()))
+                .map(each -> GroupTopicNames.groupOf(
+                        each.terms().name(), each.destination().name()))
                 .distinct()
-                .map(group -> state.findSubscription(true, "", GroupTopicRegistry.readerName(GroupTopicNames.RETRY + group)))
+                .map(group ->
+                        state.findSubscription(true, "", GroupTopicRegistry.readerName(GroupTopicNames.RETRY + group)))
                 .filter(reader -> reader != null && reader.hasOutstanding())
                 .map(reader -> reader.destination() + " has pending retries")
                 .toList();

@@ -54,7 +54,8 @@ final class QueueMapReconciler {
     private void prepare(String name, boolean mayCreate) {
         QueueMap map = ownership.queueIds().recorded(name);
         if (map == null) return;
-        if (mayCreate && map.countOn(ownership.self()) > 0) topology.destinations().declare(true, name);
+        if (mayCreate && map.countOn(ownership.self()) > 0)
+            topology.destinations().declare(true, name);
         Destination topic = core.state().find(true, name);
         if (topic == null) return;
         TopicQueues.start(core.journal(), topic);

@@ -115,16 +115,19 @@ final class GroupCommits {
             }
             markReset();
             set(positions.queuesOf(group).withOffset(queue));
-            request.answerWhenCommitted(request.wantsAnswer() ? new PositionAnswer.At(queue, view.groupOffset()) : Answer.DONE);
+            request.answerWhenCommitted(
+                    request.wantsAnswer() ? new PositionAnswer.At(queue, view.groupOffset()) : Answer.DONE);
         }
 
         private void checkExists() {
-            if (group.isGone()) throw new ProtocolException(ErrorCode.ILLEGAL_STATE, name() + " was deleted during the commit");
+            if (group.isGone())
+                throw new ProtocolException(ErrorCode.ILLEGAL_STATE, name() + " was deleted during the commit");
         }
 
         private ProtocolException overruled(long offset) {
             return new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE, name() + " was reset to offset " + offset + " in " + view + "; pull from there before committing");
+                    ErrorCode.ILLEGAL_STATE,
+                    name() + " was reset to offset " + offset + " in " + view + "; pull from there before committing");
         }
 
         private String name() {
@@ -185,7 +188,8 @@ final class GroupCommits {
             if (!isInUse && request.ageMillis() < MAX_WAIT_MILLIS) return false;
             throw new ProtocolException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
-                    "cannot move " + name() + " back while it has gRPC, POP, JMS or AMQP consumers, or messages that they have not"
+                    "cannot move " + name()
+                            + " back while it has gRPC, POP, JMS or AMQP consumers, or messages that they have not"
                             + " settled; stop them, or run 'larchmq seek' with --disconnect");
         }
 

@@ -37,7 +37,14 @@ public final class Positions {
     private final QueueLayouts layouts;
     private final QueueAssigner assigner;
 
-    public Positions(Foundation shard, DestinationPolicy policy, Topology topology, Dispatcher dispatcher, Backlogs backlogs, OwedWork owed, FailedMessages failures) {
+    public Positions(
+            Foundation shard,
+            DestinationPolicy policy,
+            Topology topology,
+            Dispatcher dispatcher,
+            Backlogs backlogs,
+            OwedWork owed,
+            FailedMessages failures) {
         this.failures = failures;
         this.shard = shard;
         this.policy = policy;

@@ -56,7 +56,8 @@ public final class QueueAssigner {
         this.retry = new Alarm(shard.loop(), shard.clock()::nanoTime, RETRY_MILLIS, shard.cycle()::schedule);
         // a session may open before begin()
         for (Destination destination : shard.state().destinations()) {
-            if (destination.positions() != null) destination.positions().publication().run();
+            if (destination.positions() != null)
+                destination.positions().publication().run();
         }
     }
 
@@ -164,7 +165,8 @@ public final class QueueAssigner {
         }
     }
 
-    private void append(TopicPositions positions, int priority, long firstRow, List<QueueStart> starts, ByteBuffer rows) {
+    private void append(
+            TopicPositions positions, int priority, long firstRow, List<QueueStart> starts, ByteBuffer rows) {
         Destination topic = positions.topic();
         shard.journal().append(new QueuesAssigned(topic.id(), positions.nextIndex(), priority, firstRow, starts, rows));
         Runnable publication = positions.publication();

@@ -40,7 +40,8 @@ final class QueueChooser {
 
     private boolean isFromRocketMq(ByteBuffer message, int at) {
         try {
-            return OptionalHeaders.find(message, at, MessageLayout.HAS_OPAQUE, in) && in.getUnsignedByte() == OptionalHeaders.ROCKETMQ;
+            return OptionalHeaders.find(message, at, MessageLayout.HAS_OPAQUE, in)
+                    && in.getUnsignedByte() == OptionalHeaders.ROCKETMQ;
         } catch (ProtocolException malformed) {
             return false;
         }

@@ -66,7 +66,8 @@ final class QueueReader {
 
     Batch read(QueueView view, long from, Read request, @Nullable Selector selector, Client client) {
         List<Message> messages = new ArrayList<>();
-        PositionScan position = view.positions().scanUnsettled(request.skipsSettled() ? view.group() : null, view.queue(), from, view.max());
+        PositionScan position = view.positions()
+                .scanUnsettled(request.skipsSettled() ? view.group() : null, view.queue(), from, view.max());
         long workLimit = Selector.workSoFar() + Dispatcher.MOST_WORK;
         long bytesLeft = request.maxBytes();
         long next = view.max();
@@ -91,7 +92,10 @@ final class QueueReader {
                 trace(view, position, message, client);
             }
             boolean isFull = messages.size() >= request.maxMessages() || bytesLeft <= 0;
-            if (isFull || visited == MAX_POSITIONS || loadedBytes >= MAX_LOADED_BYTES || Selector.workSoFar() > workLimit) {
+            if (isFull
+                    || visited == MAX_POSITIONS
+                    || loadedBytes >= MAX_LOADED_BYTES
+                    || Selector.workSoFar() > workLimit) {
                 next = position.offset() + 1;
                 break;
             }
@@ -138,7 +142,11 @@ final class QueueReader {
 
     private static boolean matches(Selector selector, ByteBuffer message, int at, int attempts, @Nullable Trail trail) {
         try {
-            return selector.matches(message, at, attempts + 1, selector.usesDeliveryProperties() ? DeliveryProperties.of(trail, null) : Map.of());
+            return selector.matches(
+                    message,
+                    at,
+                    attempts + 1,
+                    selector.usesDeliveryProperties() ? DeliveryProperties.of(trail, null) : Map.of());
         } catch (ProtocolException malformed) {
             return false;
         }
@@ -160,7 +168,8 @@ final class QueueReader {
         if (!dispatcher.isAvailable(message.subscription(), message.priority(), message.queueOffset(), false)) return;
         if (dispatcher.expired().isKept(message, dispatcher)) {
             if (dispatcher.expired().keep(message)) return;
-            throw new ProtocolException(ErrorCode.DISK_FULL, "an expired message cannot be moved to the expiry queue; free disk space");
+            throw new ProtocolException(
+                    ErrorCode.DISK_FULL, "an expired message cannot be moved to the expiry queue; free disk space");
         }
         dispatcher.trace(TraceEvent.Type.EXPIRED, message, "");
         Settling settling = new Settling(dispatcher);
@@ -173,7 +182,8 @@ final class QueueReader {
         Subscription group = view.group();
         Tracer tracer = dispatcher.tracer();
         if (group == null || !tracer.isOn()) return;
-        MessageRef stored = new MessageRef(message.encoded(), 0, message.encoded().limit());
+        MessageRef stored =
+                new MessageRef(message.encoded(), 0, message.encoded().limit());
         Destination origin = dispatcher.forwarder().origin(message.trail());
         if (tracer.sent(group, position.row(), false, origin, stored, client.describe(), message.reconsumeTimes() + 1))
             tracer.seen(group, position.priority(), position.row(), false);

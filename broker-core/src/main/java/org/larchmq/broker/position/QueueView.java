@@ -28,7 +28,8 @@ record QueueView(TopicPositions positions, @Nullable Subscription group, int que
     }
 
     /** The hidden subscription whose unsettled messages are the retained ones. */
-    @Nullable Subscription retention() {
+    @Nullable
+    Subscription retention() {
         return topic().retention() == null ? null : topic().retention().subscription();
     }
 
@@ -64,7 +65,12 @@ record QueueView(TopicPositions positions, @Nullable Subscription group, int que
     PositionAnswer.Range range(CommitLog log) {
         long groupOffset = groupOffset();
         return new PositionAnswer.Range(
-                positions.firstOffset(), min(), max(), groupOffset, timeBefore(max(), log), timeBefore(groupOffset, log));
+                positions.firstOffset(),
+                min(),
+                max(),
+                groupOffset,
+                timeBefore(max(), log),
+                timeBefore(groupOffset, log));
     }
 
     private long timeBefore(long offset, CommitLog log) {

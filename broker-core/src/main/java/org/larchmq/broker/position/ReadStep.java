@@ -25,13 +25,16 @@ final class ReadStep implements PendingRequest.Step {
 
     /** @param authorizedView asked at every step, since permissions, the topic and the group can change during a wait */
     ReadStep(Positions services, Read read, Supplier<QueueView> authorizedView) {
-        if (read.maxMessages() < 1 || read.maxBytes() < 1) throw ProtocolException.malformed("a read must allow at least one message");
+        if (read.maxMessages() < 1 || read.maxBytes() < 1)
+            throw ProtocolException.malformed("a read must allow at least one message");
         this.services = services;
         this.read = read;
         this.authorizedView = authorizedView;
         this.from = read.offset();
         try {
-            this.selector = read.selector().isBlank() ? null : services.dispatcher.selectors().parse(read.selector());
+            this.selector = read.selector().isBlank()
+                    ? null
+                    : services.dispatcher.selectors().parse(read.selector());
         } catch (SelectorSyntaxException e) {
             throw new ProtocolException(ErrorCode.INVALID_SELECTOR, e.getMessage());
         }

@@ -92,9 +92,11 @@ public final class SessionPositions {
         }
         Destination topic = authorizedTopic(request);
         boolean keepsMessages = topic.retention() != null || TopicQueues.hasRocketMqClients(topic);
-        if (topic.positions() == null && (keepsMessages || request instanceof Commit)) services.assigner().start(topic);
+        if (topic.positions() == null && (keepsMessages || request instanceof Commit))
+            services.assigner().start(topic);
         if (awaitsIds(call, request, topic)) return;
-        if (topic.positions() != null && !topic.positions().isCurrent() && !staysWithinQueue(topic, request)) awaitNumbering(call, request, topic);
+        if (topic.positions() != null && !topic.positions().isCurrent() && !staysWithinQueue(topic, request))
+            awaitNumbering(call, request, topic);
         else if (request instanceof Read read) new ReadStep(services, read, () -> readable(read)).run(call);
         else if (request instanceof Commit commit) commit(call, commit, topic);
         else if (request instanceof Fail fail) fail(call, fail, topic);
@@ -129,7 +131,9 @@ public final class SessionPositions {
 
     private void awaitNumbering(PendingRequest call, PositionRequest request, Destination topic) {
         if (call.ageMillis() > MAX_NUMBERING_WAIT_MILLIS)
-            throw new ProtocolException(ErrorCode.LIMIT_REACHED, "the stored messages of " + topic + " are still getting their offsets; try again");
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED,
+                    "the stored messages of " + topic + " are still getting their offsets; try again");
         call.runAfter(RETRY_MILLIS, again -> dispatch(again, request));
     }
 
@@ -141,7 +145,8 @@ public final class SessionPositions {
         destinations.routes().requireReadable(TOPIC, name);
         Destination topic = shard.state().find(true, name);
         if (topic != null && topic.kind() == TOPIC && !topic.isTraceTopic()) return topic;
-        throw new ProtocolException(ErrorCode.INVALID_DESTINATION, "the topic '" + Names.checkName(name) + "' does not exist");
+        throw new ProtocolException(
+                ErrorCode.INVALID_DESTINATION, "the topic '" + Names.checkName(name) + "' does not exist");
     }
 
     private void authorize(PositionRequest request) {
@@ -150,10 +155,13 @@ public final class SessionPositions {
 
     private Permission permissionFor(PositionRequest request) {
         if (request instanceof Fail) return Permission.CONSUME;
-        if (request instanceof Commit commit) return commit.mode() == CommitMode.RESET ? Permission.MANAGE : Permission.CONSUME;
+        if (request instanceof Commit commit)
+            return commit.mode() == CommitMode.RESET ? Permission.MANAGE : Permission.CONSUME;
         if (request instanceof Read && !request.group().isEmpty()) return Permission.CONSUME;
         if (guard.allows(Permission.BROWSE, TOPIC, request.topic())) return Permission.BROWSE;
-        return !(request instanceof Read) && guard.allows(Permission.SEND, TOPIC, request.topic()) ? Permission.SEND : Permission.CONSUME;
+        return !(request instanceof Read) && guard.allows(Permission.SEND, TOPIC, request.topic())
+                ? Permission.SEND
+                : Permission.CONSUME;
     }
 
     private void open(Open request) {
@@ -164,7 +172,8 @@ public final class SessionPositions {
     }
 
     private @Nullable Subscription group(Destination topic, PositionRequest request) {
-        Subscription group = request.group().isEmpty() ? null : shard.state().findSubscription(true, "", request.group());
+        Subscription group =
+                request.group().isEmpty() ? null : shard.state().findSubscription(true, "", request.group());
         return group != null && group.destination() == topic ? group : null;
     }
 
@@ -175,7 +184,8 @@ public final class SessionPositions {
             return;
         }
         Subscription existing = group(topic, request);
-        if (existing != null && (existing.terms().selector().isEmpty() || services.dispatcher.isInUse(existing))) return;
+        if (existing != null && (existing.terms().selector().isEmpty() || services.dispatcher.isInUse(existing)))
+            return;
         var consumer = new ConsumerRequest(
                 0,
                 new ConsumerRequest.Source(TOPIC, topic.name(), ""),
@@ -191,7 +201,8 @@ public final class SessionPositions {
     private QueueView view(Destination topic, PositionRequest request, int id) {
         int queue = services.ids.queueOf(topic.name(), id);
         if (queue < 0 || queue >= PositionRequest.MAX_QUEUES) throw missingQueue(topic, queue);
-        boolean readsUnusedQueue = request instanceof Read && queue >= topic.positions().usedQueues();
+        boolean readsUnusedQueue =
+                request instanceof Read && queue >= topic.positions().usedQueues();
         if (readsUnusedQueue && queue >= queueCount(topic)) throw missingQueue(topic, queue);
         return new QueueView(topic.positions(), group(topic, request), queue);
     }
@@ -212,7 +223,8 @@ public final class SessionPositions {
         Subscription group = group(topic, read);
         if (topic.positions() == null || (group == null && topic.retention() == null)) {
             throw new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE, topic + " retains no messages, so only a consumer group can read it; set its retention.time");
+                    ErrorCode.ILLEGAL_STATE,
+                    topic + " retains no messages, so only a consumer group can read it; set its retention.time");
         }
         if (group != null && services.dispatcher.isInUse(group) && services.warnings.permits(read.group())) {
             LOG.warn(
@@ -230,13 +242,15 @@ public final class SessionPositions {
         if (!view.hasHad(commit.offset())) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
-                    "offset " + commit.offset() + " is outside " + view + "; commit one from " + view.min() + " to " + view.max());
+                    "offset " + commit.offset() + " is outside " + view + "; commit one from " + view.min() + " to "
+                            + view.max());
         }
         if (view.group() == null || commit.mode() != CommitMode.RESET) join(topic, commit);
         QueueView joined = view(topic, commit, commit.queue());
         if (retries.checksEachMessage(commit)) {
             // moving back would replay the messages of other topics too
-            PendingRequest.Step advance = next -> services.commits.commit(next, joined, commit.offset(), CommitMode.ADVANCE);
+            PendingRequest.Step advance =
+                    next -> services.commits.commit(next, joined, commit.offset(), CommitMode.ADVANCE);
             retries.returnHidden(call, joined, joined.firstUnsettled(joined.group()), commit.offset(), advance);
         } else {
             services.commits.commit(call, joined, commit.offset(), commit.mode());

@@ -60,7 +60,8 @@ final class SessionRetries {
     /** Whether a request is for a retry topic, by its own group or by none. */
     static boolean isOwnRetryTopic(PositionRequest request) {
         return GroupTopicNames.isRetry(request.topic())
-                && (request.group().isEmpty() || request.group().equals(GroupTopicRegistry.readerName(request.topic())));
+                && (request.group().isEmpty()
+                        || request.group().equals(GroupTopicRegistry.readerName(request.topic())));
     }
 
     /** Whether checking single messages replaces the permission on the topic. A selector would reveal the hidden ones. */
@@ -132,14 +133,16 @@ final class SessionRetries {
         if (message == null || stored == null) {
             throw new ProtocolException(
                     message == null ? ErrorCode.CONSUMER_UNKNOWN : ErrorCode.ILLEGAL_STATE,
-                    "the message at offset " + report.offset() + " in " + view + " is no longer stored, so it cannot be retried");
+                    "the message at offset " + report.offset() + " in " + view
+                            + " is no longer stored, so it cannot be retried");
         }
         if (checksEachMessage(report) && !allows(Permission.CONSUME, report.topic(), stored.trail()))
             guard.require(Permission.CONSUME, TOPIC, report.topic());
         if (!report.messageId().isEmpty() && !report.messageId().equals(idOf(stored.message()))) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
-                    "offset " + report.offset() + " in " + view + " has another message; send a message back with its topic unchanged");
+                    "offset " + report.offset() + " in " + view
+                            + " has another message; send a message back with its topic unchanged");
         }
         if (message.cursor().isSettled(message.queueOffset())) {
             guard.charge(1, stored.message().size()); // this adds a message, like a send

@@ -34,7 +34,8 @@ final class TimeSearch implements PendingRequest.Step {
     public void run(PendingRequest request) {
         if (request.client().hasEnded()) return;
         if (view.topic().isGone() || (view.group() != null && view.group().isGone()))
-            throw new ProtocolException(ErrorCode.INVALID_DESTINATION, view.topic() + " or the group was deleted during the search");
+            throw new ProtocolException(
+                    ErrorCode.INVALID_DESTINATION, view.topic() + " or the group was deleted during the search");
         PositionScan position = view.positions().scan(view.queue(), Math.max(offset, firstCandidate()), view.max());
         for (int left = MESSAGES_PER_STEP; left > 0; left--) {
             boolean isAtEnd = !position.next();

@@ -21,7 +21,8 @@ final class WaitingReads {
     private static final long RECHECK_MILLIS = 500;
     private static final long TIMER_SLACK_MILLIS = 10;
 
-    private record Waiter(PendingRequest request, PendingRequest.Step step, QueueView view, long offset, long dueNanos) {}
+    private record Waiter(
+            PendingRequest request, PendingRequest.Step step, QueueView view, long offset, long dueNanos) {}
 
     private final Foundation shard;
     private final Alarm alarm;
@@ -29,14 +30,19 @@ final class WaitingReads {
 
     WaitingReads(Foundation shard) {
         this.shard = shard;
-        this.alarm = new Alarm(shard.loop(), shard.clock()::nanoTime, TIMER_SLACK_MILLIS, () -> shard.cycle().later(this::runDue));
+        this.alarm = new Alarm(
+                shard.loop(),
+                shard.clock()::nanoTime,
+                TIMER_SLACK_MILLIS,
+                () -> shard.cycle().later(this::runDue));
     }
 
     /** Runs a step when the queue has a message at an offset, and after {@code maxMillis} at the latest. */
     void add(PendingRequest request, QueueView view, long offset, long maxMillis, PendingRequest.Step step) {
         long millis = Math.min(maxMillis, RECHECK_MILLIS);
         long dueNanos = shard.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        byTopic.computeIfAbsent(view.topic(), topic -> new ArrayList<>()).add(new Waiter(request, step, view, offset, dueNanos));
+        byTopic.computeIfAbsent(view.topic(), topic -> new ArrayList<>())
+                .add(new Waiter(request, step, view, offset, dueNanos));
         alarm.ringWithin(millis);
     }
 

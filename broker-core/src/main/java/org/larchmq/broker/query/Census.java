@@ -107,7 +107,8 @@ public final class Census {
             for (Subscription each : destination.subscriptions()) {
                 long seconds = ages.seconds(each, (turn + occupied++) % turns == 0);
                 oldest = higher(oldest, destination, seconds);
-                if (staleGroup.isEmpty() && isStaleGroup(each, seconds)) staleGroup = each.terms().name();
+                if (staleGroup.isEmpty() && isStaleGroup(each, seconds))
+                    staleGroup = each.terms().name();
             }
         }
     }
@@ -116,7 +117,8 @@ public final class Census {
     private boolean isStaleGroup(Subscription subscription, long ageSeconds) {
         return subscription.isGroup()
                 && shard.journal().supports(FeatureLevel.V3)
-                && TimeUnit.SECONDS.toMillis(ageSeconds) > policy.of(subscription.destination(), DestinationSettings.RETENTION_TIME);
+                && TimeUnit.SECONDS.toMillis(ageSeconds)
+                        > policy.of(subscription.destination(), DestinationSettings.RETENTION_TIME);
     }
 
     private static String atKeyLimit(Destination destination) {

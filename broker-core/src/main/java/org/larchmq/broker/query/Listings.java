@@ -300,8 +300,9 @@ public final class Listings {
     public CompletableFuture<Page<ConsumerView>> consumers(Filter filter, long connection, String after, int limit) {
         Ranking<Owned> ranking = new Ranking<>(after, limit);
         List<OpenSession> chosen = connection == 0 ? List.copyOf(sessions.all()) : List.of(sessions.find(connection));
-        Iterator<Owned> all =
-                chosen.stream().flatMap(session -> consumersOf(session).stream()).iterator();
+        Iterator<Owned> all = chosen.stream()
+                .flatMap(session -> consumersOf(session).stream())
+                .iterator();
         return slices.each(all, each -> {
                     if (!filter.accepts(each.from.isTopic(), each.from.name())) return;
                     ranking.offer(

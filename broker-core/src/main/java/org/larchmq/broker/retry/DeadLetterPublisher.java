@@ -74,7 +74,9 @@ public final class DeadLetterPublisher {
             shard.cycle().schedule();
             if (refusal.isEmpty()) return;
             if (warnings.permits(queueName))
-                LOG.warn("LMQ252 Dead letters wait to be copied to their groups' topics: {}", refusal.get().why());
+                LOG.warn(
+                        "LMQ252 Dead letters wait to be copied to their groups' topics: {}",
+                        refusal.get().why());
         }
         shard.cycle().runLater(RETRY_MILLIS, this::step);
     }

@@ -85,7 +85,8 @@ public final class FailedMessages {
                     "a retry cannot be scheduled: " + maxScheduled + " messages already are; raise schedule.max");
         }
         Subscription failed = message.subscription();
-        String group = GroupTopicNames.groupOf(failed.terms().name(), failed.destination().name());
+        String group = GroupTopicNames.groupOf(
+                failed.terms().name(), failed.destination().name());
         if (group.isEmpty())
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE, "only a subscription that is named GROUP@TOPIC has a retry topic");

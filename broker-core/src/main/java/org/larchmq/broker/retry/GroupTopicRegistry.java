@@ -66,7 +66,10 @@ public final class GroupTopicRegistry {
 
     /** Returns each group's topics, as far as this shard knows them, without retry topics. Read-only. */
     public Map<String, Set<String>> topicsByGroup() {
-        var current = new Version(state.nextId(), state.durableSubscriptions(), topology.ownership().nextVersion());
+        var current = new Version(
+                state.nextId(),
+                state.durableSubscriptions(),
+                topology.ownership().nextVersion());
         if (current.equals(indexed)) return topicsByGroup;
         Map<String, Set<String>> topics = new HashMap<>();
         for (Subscription local : topology.subscriptions().durable())

@@ -66,7 +66,12 @@ public final class RetrySweep {
         topics.keySet().removeIf(Destination::isGone);
         if (isRunning || topics.isEmpty()) return;
         isRunning = true;
-        shard.cycle().runLater(ROUND_MILLIS, () -> step(new ArrayDeque<>(topics.keySet()), failures.topics().topicsByGroup()));
+        shard.cycle()
+                .runLater(
+                        ROUND_MILLIS,
+                        () -> step(
+                                new ArrayDeque<>(topics.keySet()),
+                                failures.topics().topicsByGroup()));
     }
 
     /** Goes through the round's topics, and yields after each one that had messages to read. */
@@ -104,13 +109,16 @@ public final class RetrySweep {
         progress.hasHadGroup |= !consumed.isEmpty();
         if (!reader.hasOutstanding()) {
             // an application that only pulls the retry topic keeps its offsets for as long as messages are retained
-            boolean isObsolete = progress.hasHadGroup || topic.retention() == null || topic.retention().messages() == 0;
+            boolean isObsolete = progress.hasHadGroup
+                    || topic.retention() == null
+                    || topic.retention().messages() == 0;
             if (consumed.isEmpty() && isObsolete) failures.topics().deleteRetries(reader);
             return 0;
         }
         String group = GroupTopicNames.ownerOf(topic.name());
         Set<String> pulled = consumed.stream()
-                .filter(name -> isPulled(shard.state().findSubscription(true, "", GroupTopicNames.subscription(group, name))))
+                .filter(name ->
+                        isPulled(shard.state().findSubscription(true, "", GroupTopicNames.subscription(group, name))))
                 .collect(Collectors.toSet());
         if (!pulled.equals(progress.pulled)) Arrays.fill(progress.nextRows, 0);
         progress.pulled = pulled;

@@ -176,7 +176,9 @@ final class ImportedHolders {
                 holder,
                 message,
                 new MessageForwarded(holder.id(), holder.id(), 0, queueOffset, detour, fanOut, content));
-        if (message.isPublished() && !holder.isTopic() && !GroupTopicNames.deadLetterTopicOf(trail).isEmpty())
+        if (message.isPublished()
+                && !holder.isTopic()
+                && !GroupTopicNames.deadLetterTopicOf(trail).isEmpty())
             state.deadLetters().alreadyPublished().add(new FirstOffset(holder.id(), content.priority(), queueOffset));
     }
 

@@ -209,7 +209,9 @@ public final class MessageImporter {
         if (refused != null) throw new ProtocolException(refused.code(), refused.why());
         if (isScheduled) {
             var detour = new Detour(0, Detour.IN_MEMORY, 0, trail);
-            shard.journal().appendAccepted(new MessageForwarded(topic.id(), topic.id(), 0, MessageEntry.DELAYED, detour, content));
+            shard.journal()
+                    .appendAccepted(
+                            new MessageForwarded(topic.id(), topic.id(), 0, MessageEntry.DELAYED, detour, content));
         } else {
             holders.storeWithTrail(topic, trail, message, content);
         }

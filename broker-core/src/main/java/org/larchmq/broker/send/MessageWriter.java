@@ -144,7 +144,13 @@ public final class MessageWriter {
         long place = isDelayed(message) ? MessageEntry.DELAYED : MessageEntry.IN_TRANSACTION;
         Destination target = state.destination(destination);
         Fingerprint id = idOf(target, message);
-        stored.set(destination, transactionId, place, isVolatile(target, message, id), publisherLater(client, target), message)
+        stored.set(
+                        destination,
+                        transactionId,
+                        place,
+                        isVolatile(target, message, id),
+                        publisherLater(client, target),
+                        message)
                 .withFingerprint(id);
         append(stored.withFanOut(state.patterns().deferredFanOut(target)));
     }

@@ -58,7 +58,8 @@ public final class SessionSends {
         client.countSent();
         Fingerprint id = writer.idOf(destination, message);
         boolean delayed = writer.isDelayed(message);
-        boolean mustBeLogged = id != null || delayed || message.isLarge() || !message.isPersistent() && destination.logsAllMessages();
+        boolean mustBeLogged =
+                id != null || delayed || message.isLarge() || !message.isPersistent() && destination.logsAllMessages();
         // A duplicate also waits for the commit: its original may not be durable yet.
         boolean survives = id != null || message.isPersistent() && (mustBeLogged || state.isLogged(destination));
         if (!mustBeLogged && !survives && isKeptInMemory(destination, message)) {
@@ -74,7 +75,8 @@ public final class SessionSends {
         FirstOffset next = survives && client.wantsPositions() ? nextRow(destination, message) : null;
         if (!mustBeLogged && survives && isUnwanted(destination, message)) writer.discard(client, destination, message);
         else writer.store(client, destination, message, id, delayed);
-        if (next != null) PositionReceipts.sendWhenCommitted(sends.shard, destinations.queueIds(), client, sendSequence, next);
+        if (next != null)
+            PositionReceipts.sendWhenCommitted(sends.shard, destinations.queueIds(), client, sendSequence, next);
         if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
@@ -82,7 +84,8 @@ public final class SessionSends {
     }
 
     private FirstOffset nextRow(Destination destination, MessageRef message) {
-        return new FirstOffset(destination.id(), message.priority(), state.nextQueueOffset(destination.id(), message.priority()));
+        return new FirstOffset(
+                destination.id(), message.priority(), state.nextQueueOffset(destination.id(), message.priority()));
     }
 
     private boolean isUnwanted(Destination destination, MessageRef message) {

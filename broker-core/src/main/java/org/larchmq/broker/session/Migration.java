@@ -16,7 +16,12 @@ public interface Migration {
      * @param queue the topic's queue that takes the source's messages
      * @param message the one at offset {@code next - 1}; null if the step only passes offsets without a message
      */
-    record CopyStep(String source, int queue, long from, long next, @Nullable ImportedMessage message) {
+    record CopyStep(
+            String source,
+            int queue,
+            long from,
+            long next,
+            @Nullable ImportedMessage message) {
         public CopyStep {
             if (!source.matches("\\P{Cntrl}{1,512}"))
                 throw new IllegalArgumentException("'source' must have 1 to 512 printable characters");
@@ -53,5 +58,10 @@ public interface Migration {
      * @param brokers those of RocketMQ from which any topic was copied
      */
     record MigrationView(
-            String obstacle, boolean hasOffsets, long retained, List<CopyCursor> cursors, List<CopiedGroup> groups, List<String> brokers) {}
+            String obstacle,
+            boolean hasOffsets,
+            long retained,
+            List<CopyCursor> cursors,
+            List<CopiedGroup> groups,
+            List<String> brokers) {}
 }

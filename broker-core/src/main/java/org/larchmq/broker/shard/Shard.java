@@ -213,7 +213,8 @@ public final class Shard {
         this.patterns = new PatternLifecycle(core, destinations);
         Topology topology = topology(destinations);
         var groupTopics = new GroupTopicRegistry(state, topology);
-        var failures = new FailedMessages(core, dispatcher, redelivery, groupTopics, settings.schedule().max());
+        var failures = new FailedMessages(
+                core, dispatcher, redelivery, groupTopics, settings.schedule().max());
         this.retries = new RetrySweep(core, dispatcher, failures);
         this.deadLetters = new DeadLetterPublisher(
                 core, dispatcher.forwarder(), groupTopics, destinationPolicy.brokerWideDeadLetterQueue());
@@ -297,7 +298,12 @@ public final class Shard {
         Guard guard = new Guard(
                 core, settings.authenticator().access(), backlogs, destinationPolicy.brokerWideDeadLetterQueue());
         Finder finder = new Finder(
-                core, dispatcher, destinationPolicy, checkpointer.indexer(), traces, topology.ownership().queueIds());
+                core,
+                dispatcher,
+                destinationPolicy,
+                checkpointer.indexer(),
+                traces,
+                topology.ownership().queueIds());
         Branches branches = new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed));
         return new Rooms(
                 core,

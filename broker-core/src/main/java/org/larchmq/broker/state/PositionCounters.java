@@ -76,7 +76,8 @@ final class PositionCounters {
     }
 
     static PositionCounters decode(ByteReader in) {
-        return new PositionCounters(in.getLong(), in.getLong(), longs(in, Destination.PRIORITIES), longs(in, in.getUnsignedByte()));
+        return new PositionCounters(
+                in.getLong(), in.getLong(), longs(in, Destination.PRIORITIES), longs(in, in.getUnsignedByte()));
     }
 
     private static long[] longs(ByteReader in, int count) {

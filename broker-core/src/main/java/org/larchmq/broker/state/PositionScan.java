@@ -19,7 +19,13 @@ public final class PositionScan {
     private int priority;
 
     /** @param unsettledBy if not null, only the positions that it has not settled are visited */
-    PositionScan(List<PositionBlock> blocks, int firstBlock, int queue, long from, long to, @Nullable Subscription unsettledBy) {
+    PositionScan(
+            List<PositionBlock> blocks,
+            int firstBlock,
+            int queue,
+            long from,
+            long to,
+            @Nullable Subscription unsettledBy) {
         this.blocks = blocks;
         this.blockAt = from < to ? firstBlock : blocks.size();
         this.queue = queue;

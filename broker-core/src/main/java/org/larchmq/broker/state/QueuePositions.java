@@ -70,7 +70,8 @@ public final class QueuePositions implements StatePart {
         else if (entry instanceof GroupMoved moved) move(moved);
         else if (entry instanceof GroupQueuesSet set) setQueues(set);
         else if (entry instanceof PositionsCopied copy) relocate(physicalOffset, copy);
-        else if (entry instanceof PositionsStarted started) start(started.topicId(), new PositionCounters(started.firstOffset()));
+        else if (entry instanceof PositionsStarted started)
+            start(started.topicId(), new PositionCounters(started.firstOffset()));
         else throw ShardState.noRule(entry);
     }
 
@@ -100,7 +101,8 @@ public final class QueuePositions implements StatePart {
         if (positions == null) positions = start(entry.topicId(), new PositionCounters(0));
         if (positions == null) return;
         int count = entry.queues().limit();
-        if (count > 0) queues.fillUpTo(List.of(new FirstOffset(entry.topicId(), entry.priority(), entry.firstRow() + count)));
+        if (count > 0)
+            queues.fillUpTo(List.of(new FirstOffset(entry.topicId(), entry.priority(), entry.firstRow() + count)));
 
         PositionCounters next = positions.next;
         next.index = entry.index();
@@ -130,7 +132,9 @@ public final class QueuePositions implements StatePart {
     private void relocate(long physicalOffset, PositionsCopied copy) {
         TopicPositions positions = topics.get(copy.topicId());
         if (positions != null)
-            insert(positions, PositionBlock.decode(positions.topic, nextKey, physicalOffset, new ByteReader(copy.block())));
+            insert(
+                    positions,
+                    PositionBlock.decode(positions.topic, nextKey, physicalOffset, new ByteReader(copy.block())));
     }
 
     /** Replaces the blocks that it overlaps. Those have other bounds on a replica that lacked, or had dropped, their first rows. */
@@ -153,7 +157,8 @@ public final class QueuePositions implements StatePart {
         BitSet rows = entry.rows();
         if (entry.isForward()) {
             OffsetRanges ranges = new OffsetRanges();
-            for (int bit = rows.nextSetBit(0); bit >= 0; bit = rows.nextSetBit(bit + 1)) ranges.add(entry.firstRow() + bit);
+            for (int bit = rows.nextSetBit(0); bit >= 0; bit = rows.nextSetBit(bit + 1))
+                ranges.add(entry.firstRow() + bit);
             cursors.apply(new SettlementEntry.Settled(entry.subscriptionId(), entry.priority(), ranges));
             return;
         }
@@ -176,7 +181,8 @@ public final class QueuePositions implements StatePart {
     /** Makes the running consumers of a group follow a seek. */
     void rewound(int subscriptionId) {
         TopicPositions positions = ofGroup(subscriptionId);
-        if (positions != null) setQueues(new GroupQueuesSet(subscriptionId, 0, GroupQueuesSet.firstQueues(positions.usedQueues())));
+        if (positions != null)
+            setQueues(new GroupQueuesSet(subscriptionId, 0, GroupQueuesSet.firstQueues(positions.usedQueues())));
     }
 
     private @Nullable TopicPositions ofGroup(int subscriptionId) {
@@ -205,12 +211,17 @@ public final class QueuePositions implements StatePart {
     @Override
     public long oldestNeeded(long forOthers) {
         dropUnneeded();
-        return logged.isEmpty() ? forOthers : Math.min(forOthers, logged.iterator().next().loggedFrom);
+        return logged.isEmpty()
+                ? forOthers
+                : Math.min(forOthers, logged.iterator().next().loggedFrom);
     }
 
     /** The bytes to copy before the log can be deleted up to an offset. */
     public long keptBytesBefore(long physicalOffset) {
-        return logged.stream().takeWhile(block -> block.loggedFrom < physicalOffset).mapToLong(PositionBlock::copyBytes).sum();
+        return logged.stream()
+                .takeWhile(block -> block.loggedFrom < physicalOffset)
+                .mapToLong(PositionBlock::copyBytes)
+                .sum();
     }
 
     /** The entry that relocates a block logged before an offset; null if there is none. */
@@ -240,7 +251,9 @@ public final class QueuePositions implements StatePart {
         for (PositionBlock block : changedBlocks) {
             CatalogKey key = new CatalogKey(BLOCKS, block.key);
             if (logged.contains(block)) {
-                ByteWriter out = new ByteWriter(block.copyBytes()).putInt(block.topic.id()).putLong(block.loggedFrom);
+                ByteWriter out = new ByteWriter(block.copyBytes())
+                        .putInt(block.topic.id())
+                        .putLong(block.loggedFrom);
                 into.puts().put(key, block.encode(out).toByteArray());
             } else {
                 into.deletes().add(key);

@@ -93,7 +93,8 @@ public final class Subscription {
         // a delayed or parked message must be the oldest of its group, which it may no longer be
         logged(priority).resetAttempts();
         inMemory(priority).resetAttempts();
-        if (destination.positions() != null) destination.positions().settledBelow.remove(id);
+        if (destination.positions() != null)
+            destination.positions().settledBelow.remove(id);
     }
 
     /** What its subscriber asked for; nothing in particular for a queue's. */

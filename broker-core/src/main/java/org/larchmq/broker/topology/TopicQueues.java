@@ -25,7 +25,8 @@ public final class TopicQueues {
     public static void start(Journal journal, Destination topic) {
         if (topic.positions() != null || !journal.supports(FeatureLevel.V3)) return;
         if (topic.kind() != DestinationKind.TOPIC || topic.isPattern()) return;
-        journal.append(new PositionEntry.PositionsStarted(topic.id(), hasRocketMqClients(topic) ? FIRST_OFFSET_AFTER_UPGRADE : 0));
+        journal.append(new PositionEntry.PositionsStarted(
+                topic.id(), hasRocketMqClients(topic) ? FIRST_OFFSET_AFTER_UPGRADE : 0));
     }
 
     /**
@@ -57,6 +58,8 @@ public final class TopicQueues {
 
     /** A queue that has had a message stays readable when the setting is lowered. */
     public static int readQueues(DestinationPolicy policy, Destination topic) {
-        return Math.max(writeQueues(policy, topic), topic.positions() == null ? 0 : topic.positions().usedQueues());
+        return Math.max(
+                writeQueues(policy, topic),
+                topic.positions() == null ? 0 : topic.positions().usedQueues());
     }
 }

@@ -50,7 +50,12 @@ public final class TopicSubscriptions {
     private final ResumableSubscriptions resumable;
 
     public TopicSubscriptions(
-            BrokerSettings settings, DestinationPolicy policy, ShardState state, Journal journal, Dispatcher dispatcher, LongSupplier logEnd) {
+            BrokerSettings settings,
+            DestinationPolicy policy,
+            ShardState state,
+            Journal journal,
+            Dispatcher dispatcher,
+            LongSupplier logEnd) {
         this.settings = settings;
         this.policy = policy;
         this.state = state;

@@ -164,7 +164,8 @@ public final class SessionTransactions {
         long logId = transaction.logId(room.numbers);
         List<FirstOffset> rows = client.wantsPositions() ? state.placesOf(logId) : List.of();
         write(transactionId, logId, rememberedFor, settling, messages);
-        if (!rows.isEmpty()) PositionReceipts.sendWhenCommitted(room.shard, destinations.queueIds(), client, -requestId, rows.get(0));
+        if (!rows.isEmpty())
+            PositionReceipts.sendWhenCommitted(room.shard, destinations.queueIds(), client, -requestId, rows.get(0));
         if (hasSent) cycle.doneForSenderWhenCommitted(output, requestId);
         else cycle.doneWhenCommitted(output, requestId);
         consumers.forgetEmptyHanded();

@@ -26,7 +26,8 @@ class GroupRegistryTest extends GuardFixture {
         var subscriptions = Stream.of(topics)
                 .map(topic -> new GroupMember.Subscription(DestinationKind.TOPIC, topic, "TAG", "*", 1))
                 .toList();
-        return ask(client, new GroupRequest.Join("g", new GroupMember("id", "", "", 0, true, false, "", subscriptions)));
+        return ask(
+                client, new GroupRequest.Join("g", new GroupMember("id", "", "", 0, true, false, "", subscriptions)));
     }
 
     private GroupAnswer.Members members(SimulatedClient client) {
@@ -87,7 +88,10 @@ class GroupRegistryTest extends GuardFixture {
         join(broker.connectAs(""), "secret", "%RETRY%g");
         allowOnly("consume", "t");
         SimulatedClient alice = broker.connectAs("alice");
-        assertThat(List.of(join(alice, "secret", "%RETRY%g"), lock("alice", "a", "secret"), lock("alice", "a", "%RETRY%g")))
+        assertThat(List.of(
+                        join(alice, "secret", "%RETRY%g"),
+                        lock("alice", "a", "secret"),
+                        lock("alice", "a", "%RETRY%g")))
                 .extracting(Reply::code)
                 .containsOnly(ErrorCode.AUTHORIZATION);
         assertThat(ask(alice, new GroupRequest.ListGroups("")).answer()).isEqualTo(new GroupAnswer.Names(List.of()));

@@ -37,7 +37,8 @@ class RetryPermissionTest extends GuardFixture {
         }
         broker.stop();
         BrokerSettings settings = SimulatedBroker.SETTINGS.with(access);
-        var declaredOnly = new BrokerSettings.Destinations(false, Map.of(), settings.destinations().rules());
+        var declaredOnly = new BrokerSettings.Destinations(
+                false, Map.of(), settings.destinations().rules());
         broker = new SimulatedBroker(disk, clock, false, settings.with(declaredOnly));
         owner = broker.connectAs(Caller.OWNER);
         alice = broker.connectAs("alice");
@@ -48,7 +49,8 @@ class RetryPermissionTest extends GuardFixture {
     }
 
     private ErrorCode fail(SimulatedClient client, String topic, int maxDeliveries) {
-        return ask(client, new Fail(topic, "g@" + topic, 0, 0, "", 0, maxDeliveries, new OnReturn(0, "", ""))).code();
+        return ask(client, new Fail(topic, "g@" + topic, 0, 0, "", 0, maxDeliveries, new OnReturn(0, "", "")))
+                .code();
     }
 
     private static Read read(String topic, String selector) {
@@ -63,7 +65,8 @@ class RetryPermissionTest extends GuardFixture {
     @Test
     void consumeOnTheTopicIsEnoughToRetryAndOnTheQueueToReadDeadLetters() {
         allowOnly("consume", OPEN);
-        assertThat(ask(alice, new PositionRequest.Open(RETRIES, "g@" + RETRIES)).text()).isEmpty();
+        assertThat(ask(alice, new PositionRequest.Open(RETRIES, "g@" + RETRIES)).text())
+                .isEmpty();
         assertThat(fail(alice, OPEN, 2)).isEqualTo(ErrorCode.OK);
         assertThat(origins(alice, RETRIES)).containsExactly(OPEN);
         assertThat(fail(alice, RETRIES, 2)).isEqualTo(ErrorCode.OK);
@@ -71,7 +74,9 @@ class RetryPermissionTest extends GuardFixture {
         assertThat(ask(alice, read("%DLQ%g", "")).code()).isEqualTo(ErrorCode.AUTHORIZATION);
         allowOnly("consume", "queue://DLQ");
         assertThat(origins(alice, "%DLQ%g")).containsExactly(OPEN);
-        assertThat(ask(alice, new PositionRequest.Open("%DLQ%new", "g@%DLQ%new")).text()).isEmpty();
+        assertThat(ask(alice, new PositionRequest.Open("%DLQ%new", "g@%DLQ%new"))
+                        .text())
+                .isEmpty();
     }
 
     @Test

@@ -165,7 +165,9 @@ public final class EntrySamples {
                         "a=1 b=2"),
                 new OutcomesCopied(Memory.CANCELLED, 4097, 4096, cancelledId),
                 new PositionEntry.PositionsStarted(7, 1L << 36),
-                new PositionEntry.QueuesAssigned(7, 5, 4, 9, List.of(new PositionEntry.QueueStart(2, 3)), ByteBuffer.wrap(new byte[] {2, -1, 2})),
+                new PositionEntry.QueuesAssigned(
+                        7, 5, 4, 9, List.of(new PositionEntry.QueueStart(2, 3)), ByteBuffer.wrap(new byte[] {2, -1, 2
+                        })),
                 new PositionEntry.PositionsCopied(7, cancelledId),
                 new PositionEntry.GroupMoved(8, 4, true, 9, BitSet.valueOf(new long[] {0x105})),
                 new PositionEntry.GroupQueuesSet(8, 0xF0, 1),

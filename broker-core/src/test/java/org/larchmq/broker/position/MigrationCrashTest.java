@@ -61,15 +61,23 @@ class MigrationCrashTest extends PositionedOrders {
     }
 
     private CopyCursor cursor() {
-        return broker.shard.administrator().changes().migration("orders").cursors().get(0);
+        return broker.shard
+                .administrator()
+                .changes()
+                .migration("orders")
+                .cursors()
+                .get(0);
     }
 
     private List<CopyStep> stepsUpTo(long end) {
-        return LongStream.range(cursor().next(), end).mapToObj(MigrationCrashTest::step).toList();
+        return LongStream.range(cursor().next(), end)
+                .mapToObj(MigrationCrashTest::step)
+                .toList();
     }
 
     private static CopyStep step(long offset) {
-        byte[] plain = message().priority(offset % 7 == 0 ? 6 : 4).bodyBytes(300).encode(offset, 0);
+        byte[] plain =
+                message().priority(offset % 7 == 0 ? 6 : 4).bodyBytes(300).encode(offset, 0);
         byte[] bytes = SimulatedClient.with(ImplicitGroup.PROPERTY, 0, plain);
         var content = new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length);
         return new CopyStep(SOURCE, 0, offset, offset + 1, new ImportedMessage(true, "orders", content));

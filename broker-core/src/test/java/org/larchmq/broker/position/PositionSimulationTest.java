@@ -24,7 +24,8 @@ import org.larchmq.message.ErrorCode;
 class PositionSimulationTest extends PositionedOrders {
     private static final int QUEUES = 3;
 
-    private final List<TreeMap<Long, Integer>> seen = Stream.generate(TreeMap<Long, Integer>::new).limit(QUEUES).toList();
+    private final List<TreeMap<Long, Integer>> seen =
+            Stream.generate(TreeMap<Long, Integer>::new).limit(QUEUES).toList();
     private final long[] committed = {PositionRequest.NONE, PositionRequest.NONE, PositionRequest.NONE};
     private final Set<Integer> confirmed = new HashSet<>();
     private final Set<Integer> trimmed = new HashSet<>();
@@ -42,19 +43,24 @@ class PositionSimulationTest extends PositionedOrders {
         set("rocketmq.queues", QUEUES);
         if (seed % 2 == 0) set("retention.size", "200KiB");
         open(GROUP);
-        List<Runnable> faults = List.of(this::relocateAll, this::crashAndLoseCatalog, this::crashWhileSending, this::restart);
+        List<Runnable> faults =
+                List.of(this::relocateAll, this::crashAndLoseCatalog, this::crashWhileSending, this::restart);
         for (int round = 0; round < 12; round++) {
             postSome();
             broker.run();
             verify();
             commitSome();
-            faults.get(round < faults.size() ? round : random.nextInt(faults.size())).run();
+            faults.get(round < faults.size() ? round : random.nextInt(faults.size()))
+                    .run();
             verify();
         }
         pass(2_000);
         verify();
-        List<Integer> numbers = seen.stream().flatMap(queue -> queue.values().stream()).toList();
-        assertThat(new HashSet<>(numbers)).hasSameSizeAs(numbers).matches(all -> all.containsAll(confirmed), "has all confirmed messages");
+        List<Integer> numbers =
+                seen.stream().flatMap(queue -> queue.values().stream()).toList();
+        assertThat(new HashSet<>(numbers))
+                .hasSameSizeAs(numbers)
+                .matches(all -> all.containsAll(confirmed), "has all confirmed messages");
     }
 
     private void postSome() {
@@ -68,7 +74,8 @@ class PositionSimulationTest extends PositionedOrders {
                 assertThat(code).isEqualTo(ErrorCode.OK);
                 confirmed.add(number);
             };
-            if (random.nextInt(50) == 0) producer.commit(number, List.of(topic), List.of(encoded), reply -> confirm.accept(reply.code()));
+            if (random.nextInt(50) == 0)
+                producer.commit(number, List.of(topic), List.of(encoded), reply -> confirm.accept(reply.code()));
             else producer.send(topic, encoded, confirm);
         }
     }
@@ -90,11 +97,17 @@ class PositionSimulationTest extends PositionedOrders {
         // a rewind brings back only what is still retained
         if (offset < range.groupOffset()) {
             Set<Long> pending = contents(GROUP, queue).keySet();
-            Set<Long> retained = contents("", queue).subMap(offset, range.groupOffset()).keySet();
+            Set<Long> retained =
+                    contents("", queue).subMap(offset, range.groupOffset()).keySet();
             assertThat(pending.containsAll(retained)).isTrue();
-            LongStream.range(offset, range.groupOffset()).filter(each -> !pending.contains(each)).forEach(each -> trimmed.add(seen.get(queue).get(each)));
+            LongStream.range(offset, range.groupOffset())
+                    .filter(each -> !pending.contains(each))
+                    .forEach(each -> trimmed.add(seen.get(queue).get(each)));
         } else {
-            seen.get(queue).subMap(offset, committed[queue]).values().forEach(number -> assertThat(trimmed).contains(number));
+            seen.get(queue)
+                    .subMap(offset, committed[queue])
+                    .values()
+                    .forEach(number -> assertThat(trimmed).contains(number));
         }
     }
 
@@ -104,7 +117,9 @@ class PositionSimulationTest extends PositionedOrders {
             TreeMap<Long, Integer> pending = contents(GROUP, queue);
             for (Map<Long, Integer> found : List.of(pending, contents("", queue))) {
                 found.forEach(known::putIfAbsent);
-                assertThat(known.entrySet().containsAll(found.entrySet())).as("queue %d keeps its positions", queue).isTrue();
+                assertThat(known.entrySet().containsAll(found.entrySet()))
+                        .as("queue %d keeps its positions", queue)
+                        .isTrue();
             }
             PositionAnswer.Range range = range(GROUP, queue);
             assertThat(range.max()).as("offsets are dense").isEqualTo(known.size());

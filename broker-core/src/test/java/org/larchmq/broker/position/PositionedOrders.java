@@ -45,11 +45,14 @@ abstract class PositionedOrders extends RetainedOrders {
     }
 
     final PositionAnswer.Range range(String group, int queue) {
-        return ask(new PositionRequest.Describe("orders", group), PositionAnswer.Queues.class).ranges().get(queue);
+        return ask(new PositionRequest.Describe("orders", group), PositionAnswer.Queues.class)
+                .ranges()
+                .get(queue);
     }
 
     static PositionRequest.Read reading(String group, int queue, long offset, String selector, int waitMillis) {
-        return new PositionRequest.Read("orders", group, queue, offset, selector, !group.isEmpty(), PLENTY, PLENTY, waitMillis);
+        return new PositionRequest.Read(
+                "orders", group, queue, offset, selector, !group.isEmpty(), PLENTY, PLENTY, waitMillis);
     }
 
     final Batch read(String group, int queue, long offset) {

@@ -73,7 +73,8 @@ class PositionsTest extends PositionedOrders {
         commit(0, 1, ADVANCE);
         set("rocketmq.queues", 3);
 
-        assertThat(IntStream.range(0, 3).mapToObj(queue -> range(GROUP, queue).groupOffset())).containsExactly(2L, NONE, 0L);
+        assertThat(IntStream.range(0, 3).mapToObj(queue -> range(GROUP, queue).groupOffset()))
+                .containsExactly(2L, NONE, 0L);
         assertThat(commit(0, 4, SET).text()).contains("commit one from 0 to 3");
         assertThat(subscription().unsettled()).isEqualTo(1);
     }
@@ -127,8 +128,10 @@ class PositionsTest extends PositionedOrders {
     void resetAndSeekOverruleARunningConsumerEvenAfterACrash() {
         open(GROUP);
         send(10_000, in(0));
-        var seek = new SeekRequest(MessageSource.subscription("orders", GROUP), new SeekRequest.Beginning(), false, false);
-        for (Runnable rewind : List.<Runnable>of(() -> commit(0, 0, RESET), () -> broker.administer(admin -> admin.seek(seek)))) {
+        var seek =
+                new SeekRequest(MessageSource.subscription("orders", GROUP), new SeekRequest.Beginning(), false, false);
+        for (Runnable rewind :
+                List.<Runnable>of(() -> commit(0, 0, RESET), () -> broker.administer(admin -> admin.seek(seek)))) {
             assertThat(commit(0, 9_000, ADVANCE).answer()).isEqualTo(new PositionAnswer.At(0, 9_000));
             rewind.run();
             losePower();
@@ -164,7 +167,8 @@ class PositionsTest extends PositionedOrders {
     }
 
     private long offsetAt(String group, long millis) {
-        return ask(new PositionRequest.FindTime("orders", group, 0, millis), PositionAnswer.At.class).offset();
+        return ask(new PositionRequest.FindTime("orders", group, 0, millis), PositionAnswer.At.class)
+                .offset();
     }
 
     @Test
@@ -176,7 +180,8 @@ class PositionsTest extends PositionedOrders {
         send(in(1), in(0).priority(1), in(0));
         relocateAll();
 
-        assertThat(Stream.of(0L, middle, middle + 1).map(millis -> offsetAt("", millis))).containsExactly(0L, 1_500L, 1_502L);
+        assertThat(Stream.of(0L, middle, middle + 1).map(millis -> offsetAt("", millis)))
+                .containsExactly(0L, 1_500L, 1_502L);
         assertThat(range("", 0).lastMillis()).isEqualTo(middle);
     }
 
@@ -186,7 +191,8 @@ class PositionsTest extends PositionedOrders {
         open("");
         send(1_500, in(0));
         pass(4_000);
-        assertThat(broker.shard.state().positions().keptBytesBefore(Long.MAX_VALUE)).isZero();
+        assertThat(broker.shard.state().positions().keptBytesBefore(Long.MAX_VALUE))
+                .isZero();
         relocateAll();
         crashAndLoseCatalog();
         send(in(0));
@@ -206,7 +212,8 @@ class PositionsTest extends PositionedOrders {
 
         broker.limitFeatureLevel(FeatureLevel.V3);
         List<Answer> opened = new ArrayList<>();
-        producer.session.positions(producer.request(reply -> opened.add(reply.answer())), new PositionRequest.Open("orders", GROUP));
+        producer.session.positions(
+                producer.request(reply -> opened.add(reply.answer())), new PositionRequest.Open("orders", GROUP));
         pass(100);
         send(message().tag("blue"));
 
@@ -275,7 +282,8 @@ class PositionsTest extends PositionedOrders {
         post(in(0));
         post(in(0));
         var second = List.of(new PositionEntry.QueueStart(0, 1));
-        broker.journal().append(new PositionEntry.QueuesAssigned(orders().id(), 1, 4, 1, second, ByteBuffer.allocate(1)));
+        broker.journal()
+                .append(new PositionEntry.QueuesAssigned(orders().id(), 1, 4, 1, second, ByteBuffer.allocate(1)));
         send(in(0));
 
         broker.settleGivenUp(new TreeMap<>());

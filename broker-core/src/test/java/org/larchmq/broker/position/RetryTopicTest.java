@@ -40,7 +40,8 @@ class RetryTopicTest extends PositionedOrders {
 
     @BeforeEach
     void useDefaultRedelivery() {
-        restartWith(SimulatedBroker.SETTINGS.with(new BrokerSettings.Destinations(true, Map.of(), DestinationRules.parse(Map.of()))));
+        restartWith(SimulatedBroker.SETTINGS.with(
+                new BrokerSettings.Destinations(true, Map.of(), DestinationRules.parse(Map.of()))));
     }
 
     private List<Message> pull(String group, String topic) {
@@ -53,11 +54,14 @@ class RetryTopicTest extends PositionedOrders {
     }
 
     private static Fail failure(String group, String topic, long offset, int maxDeliveries, long delayMillis) {
-        return new Fail(topic, group + "@" + topic, 0, offset, "", 0, maxDeliveries, new OnReturn(delayMillis, "", "failed"));
+        return new Fail(
+                topic, group + "@" + topic, 0, offset, "", 0, maxDeliveries, new OnReturn(delayMillis, "", "failed"));
     }
 
     private void fail(String topic, long offset, int maxDeliveries, long delayMillis) {
-        assertThat(ask(failure("billing", topic, offset, maxDeliveries, delayMillis)).text()).isEmpty();
+        assertThat(ask(failure("billing", topic, offset, maxDeliveries, delayMillis))
+                        .text())
+                .isEmpty();
     }
 
     private void failFirst() {
@@ -133,7 +137,9 @@ class RetryTopicTest extends PositionedOrders {
         crashAndLoseCatalog();
         pass(60_000);
         for (int group = 0; group < 6; group++)
-            assertThat(pull("g" + group, "%RETRY%g" + group)).extracting(Message::reconsumeTimes).containsExactly(1);
+            assertThat(pull("g" + group, "%RETRY%g" + group))
+                    .extracting(Message::reconsumeTimes)
+                    .containsExactly(1);
         assertThat(counts(DEAD_LETTERS)).containsExactly(1);
     }
 
@@ -143,7 +149,8 @@ class RetryTopicTest extends PositionedOrders {
         send(message());
         stallTheDisk();
         List<Answer> answers = new ArrayList<>();
-        producer.session.positions(producer.request(reply -> answers.add(reply.answer())), failure("billing", "orders", 0, 0, 0));
+        producer.session.positions(
+                producer.request(reply -> answers.add(reply.answer())), failure("billing", "orders", 0, 0, 0));
         broker.run();
         assertThat(answers).isEmpty();
         losePower();
@@ -203,14 +210,21 @@ class RetryTopicTest extends PositionedOrders {
         failFirst();
         var query = new FindQuery("key", (kind, name) -> true, "", 100);
         List<Found> found = broker.administer(admin -> admin.find(query, 0)).items();
-        assertThat(found).extracting(Found::state).containsExactlyInAnyOrder(MessageState.RETAINED, MessageState.DELAYED);
+        assertThat(found)
+                .extracting(Found::state)
+                .containsExactlyInAnyOrder(MessageState.RETAINED, MessageState.DELAYED);
         assertThat(found).extracting(Found::id).containsOnly(found.get(0).id());
         assertRetriedAfter(10_000, 1);
         fail(RETRIES, 0, 2, 0);
         pass(1_000);
         assertThat(broker.administer(admin -> admin.trace(query)).items())
                 .extracting(event -> event.destination() + " " + event.type().name())
-                .containsExactly("orders STORED", "orders RETURNED", "orders DELIVERED", "orders RETURNED", "orders DEAD_LETTERED");
+                .containsExactly(
+                        "orders STORED",
+                        "orders RETURNED",
+                        "orders DELIVERED",
+                        "orders RETURNED",
+                        "orders DEAD_LETTERED");
     }
 
     @Test
@@ -219,7 +233,8 @@ class RetryTopicTest extends PositionedOrders {
         byte[] encoded = message().dueAfter(5_000).encode(1, clock.currentTimeMillis());
         var trail = new Trail(DestinationKind.TOPIC, "orders", GROUP, "", "", 7, 0, "", 0);
         var content = new MessageRef(ByteBuffer.wrap(encoded), 0, encoded.length);
-        var retry = new ImportedMessage(true, RETRIES, List.of(), false, true, trail, null, false, 0, 0, content, false);
+        var retry =
+                new ImportedMessage(true, RETRIES, List.of(), false, true, trail, null, false, 0, 0, content, false);
         broker.administer(admin -> admin.changes().importMessages(List.of(retry), "", false));
         assertRetriedAfter(5_000, 7);
     }

@@ -180,7 +180,8 @@ final class ProxyOutput implements SessionOutput {
 
     private void answerInParts(int requestId, PositionAnswer.Batch batch) {
         windowBytes -= batch.sizeBytes();
-        ByteWriter whole = new ByteWriter(batch.sizeBytes() + 64 * (1 + batch.messages().size()));
+        ByteWriter whole =
+                new ByteWriter(batch.sizeBytes() + 64 * (1 + batch.messages().size()));
         ProxyCodec.put(whole, batch);
         int at = 0;
         for (; whole.size() - at > ProxyFrames.ANSWER_PART_BYTES; at += ProxyFrames.ANSWER_PART_BYTES)

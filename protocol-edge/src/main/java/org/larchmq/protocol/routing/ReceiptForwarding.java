@@ -34,6 +34,10 @@ final class ReceiptForwarding {
     private static void send(ShardLink link, ReceiptRequest request, Consumer<Answer> done) {
         ShardConnection connection = link.connection();
         if (connection.revision() == 0) done.accept(ReceiptRequest.STALE);
-        else link.query((broker, id) -> request.encode(connection.begin(Call.SETTLE_RECEIPT).putInt(id)), done);
+        else
+            link.query(
+                    (broker, id) ->
+                            request.encode(connection.begin(Call.SETTLE_RECEIPT).putInt(id)),
+                    done);
     }
 }

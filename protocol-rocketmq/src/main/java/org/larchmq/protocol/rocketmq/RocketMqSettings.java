@@ -13,7 +13,8 @@ import org.larchmq.protocol.rocketmq.message.RocketMessage;
  * @param brokerName the name that remoting routes give to the only broker
  */
 @NullMarked
-public record RocketMqSettings(String advertise, int queues, int maxBodyBytes, String deadLetterQueue, String brokerName) {
+public record RocketMqSettings(
+        String advertise, int queues, int maxBodyBytes, String deadLetterQueue, String brokerName) {
     public static final RocketMqSettings DEFAULT = new RocketMqSettings("", 8, 4 << 20, "DLQ");
 
     /** The name of the only cluster, and the default name of its only broker. */

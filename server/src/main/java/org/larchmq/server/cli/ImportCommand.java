@@ -63,7 +63,9 @@ final class ImportCommand implements Callable<Integer> {
             description = "Skip the lines before this one, to resume an import.")
     private String firstLine = "1";
 
-    @Option(names = "--dry-run", description = "Only check the file against the broker's limits, or compare with RocketMQ.")
+    @Option(
+            names = "--dry-run",
+            description = "Only check the file against the broker's limits, or compare with RocketMQ.")
     private boolean dryRun;
 
     @Override
@@ -74,7 +76,8 @@ final class ImportCommand implements Callable<Integer> {
             throw new CommandException(ExitCodes.USAGE, "give either a FILE or --from-rocketmq");
         if (destination != null || !firstLine.equals("1"))
             throw new CommandException(ExitCodes.USAGE, "--to and --from-line apply only to a FILE");
-        return new RocketMqImportRunner(nameServer, rocketMq, dryRun, spec.commandLine().getErr())
+        return new RocketMqImportRunner(
+                        nameServer, rocketMq, dryRun, spec.commandLine().getErr())
                 .run(broker.client(), output, spec.commandLine().getOut());
     }
 

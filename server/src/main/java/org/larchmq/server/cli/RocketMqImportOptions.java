@@ -50,7 +50,8 @@ final class RocketMqImportOptions {
 
     /** Empty when a file is imported. */
     Optional<String> nameServer() {
-        if (nameServer == null && (follows || skipsInvalid || trust != null || !topics.isEmpty() || !excluded.isEmpty()))
+        if (nameServer == null
+                && (follows || skipsInvalid || trust != null || !topics.isEmpty() || !excluded.isEmpty()))
             throw usage("--topic, --exclude, --follow, --skip-invalid and --rocketmq-trust need --from-rocketmq");
         if (nameServer != null && !RemotingClient.isAddress(nameServer))
             throw usage("--from-rocketmq must be the HOST:PORT of one name server, such as localhost:9876");
@@ -72,7 +73,9 @@ final class RocketMqImportOptions {
         if (accessKey.isEmpty() != secretKey.isEmpty())
             throw usage("set both " + ACCESS_KEY + " and " + SECRET_KEY + ", or neither");
         try {
-            SSLContext tls = trust == null ? null : new CurrentTls(TlsFiles.of(null, null, trust)).read().context();
+            SSLContext tls = trust == null
+                    ? null
+                    : new CurrentTls(TlsFiles.of(null, null, trust)).read().context();
             return new RemotingClient.Security(accessKey, secretKey, tls);
         } catch (TlsException e) {
             throw usage("--rocketmq-trust: " + e.getMessage());

@@ -28,7 +28,8 @@ final class Checks {
             // listed only while it warns: in a rolling upgrade, a follower of 0.3 cannot read a check that it does not
             // know
             if (!figures.missingSettings().isEmpty()) all.add(configuration(figures.missingSettings()));
-            if (!figures.backlog().staleGroup().isEmpty()) all.add(groups(figures.backlog().staleGroup()));
+            if (!figures.backlog().staleGroup().isEmpty())
+                all.add(groups(figures.backlog().staleGroup()));
         });
         reading.vitals()
                 .ifPresent(vitals -> all.add(Check.of(

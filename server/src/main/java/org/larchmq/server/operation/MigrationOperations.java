@@ -16,12 +16,11 @@ import org.larchmq.server.monitor.Words;
 /** The operations behind {@code larchmq import --from-rocketmq}. Like an import, they change data by role only. */
 @NullMarked
 final class MigrationOperations {
-    private static final Parameter<Address> TOPIC =
-            Parameter.text("topic", "The topic's name in RocketMQ.").map(name -> Address.parse("topic://" + name.replaceFirst("^topic://", "")));
+    private static final Parameter<Address> TOPIC = Parameter.text("topic", "The topic's name in RocketMQ.")
+            .map(name -> Address.parse("topic://" + name.replaceFirst("^topic://", "")));
     private static final Parameter<String> GROUP = Parameter.text("group", "The consumer group.");
-    private static final Parameter<List<String>> OFFSETS = Parameter.texts(
-                    "offsets", "Its offset in each queue; -1 for none.")
-            .or(List.of());
+    private static final Parameter<List<String>> OFFSETS =
+            Parameter.texts("offsets", "Its offset in each queue; -1 for none.").or(List.of());
     private static final Parameter<String> STEPS = Parameter.text(
                     "steps",
                     "Up to " + TransferOperations.MAX_IMPORT_LINES

@@ -258,7 +258,8 @@ final class RocketMqAdministration implements BrokerAdministration {
                 case INTERNAL -> ErrorCode.INTERNAL;
                 default -> ErrorCode.ILLEGAL_STATE;
             };
-            throw new ProtocolException(code, e.problem().message() + "; " + e.problem().remedy());
+            throw new ProtocolException(
+                    code, e.problem().message() + "; " + e.problem().remedy());
         }
     }
 

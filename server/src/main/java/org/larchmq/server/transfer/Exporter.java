@@ -185,7 +185,8 @@ public final class Exporter {
                 .map(source -> new MessageCursor(client, source, selection, true, skipped)
                         .withPagesOf(Math.max(1, BUFFERED_MESSAGES / sources.size())))
                 .toList();
-        MergedSources merged = new MergedSources(cursors, sources.size() > 1 ? PageCursor.shards(client, address) : List.of());
+        MergedSources merged =
+                new MergedSources(cursors, sources.size() > 1 ? PageCursor.shards(client, address) : List.of());
         for (List<Copy> copies = merged.next(); !copies.isEmpty(); copies = merged.next()) {
             Item message = null;
             List<Map<String, Object>> backlogs = new ArrayList<>();
@@ -220,8 +221,7 @@ public final class Exporter {
         }
     }
 
-    private Map<String, @Nullable Object> line(
-            Map<String, Object> source, Map<String, Object> state, Item message) {
+    private Map<String, @Nullable Object> line(Map<String, Object> source, Map<String, Object> state, Item message) {
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("destination", String.valueOf(source.get("queue")));
         if (source.containsKey("subscription")) line.put("subscription", source.get("subscription"));

@@ -78,7 +78,8 @@ class RocketMqImportTest {
 
         assertThat(backlog(broker, "billing", "orders", 0)).containsExactly("1698 m698", "1699 m699");
         assertThat(backlog(broker, "billing", "orders", 1)).containsExactly("0 " + large);
-        assertThat(call(broker, 30, "billing", "orders", 2, 0).fields().text("offset")).isEqualTo("77");
+        assertThat(call(broker, 30, "billing", "orders", 2, 0).fields().text("offset"))
+                .isEqualTo("77");
         assertThat(UTF_8.decode(call(broker, 105, "", "orders", 0, 0).body()).toString())
                 .contains("\"brokerName\":\"a\"", "\"writeQueueNums\":3")
                 .doesNotContain("larchmq");
@@ -111,7 +112,8 @@ class RocketMqImportTest {
 
         assertThat(backlog(broker, "workers", "jobs", 0)).containsExactly("2 new", "3 late");
         assertThat(backlog(broker, "workers", "%RETRY%workers", 0)).containsExactly("0 retry", "1 popped");
-        assertThat(pull(broker, "workers", "%RETRY%workers", 0, 0).get(0).reconsumeTimes()).isEqualTo(2);
+        assertThat(pull(broker, "workers", "%RETRY%workers", 0, 0).get(0).reconsumeTimes())
+                .isEqualTo(2);
         broker.call("message redrive", "queue", "DLQ");
         await().until(() -> backlog(broker, "workers", "jobs", 0).contains("4 dead"));
     }
@@ -130,7 +132,8 @@ class RocketMqImportTest {
         assertThat(migrate(ExitCodes.FAILED, "--exclude", "unw*"))
                 .contains("Imported 1 message", "delete topic://used", "65 queues", "offset 0 of a/invalid/0")
                 .doesNotContain("unwanted");
-        assertThat(migrate(ExitCodes.OK, "--topic", "invalid", "--skip-invalid")).contains("Skipped", "Imported 1");
+        assertThat(migrate(ExitCodes.OK, "--topic", "invalid", "--skip-invalid"))
+                .contains("Skipped", "Imported 1");
         assertThat(migrate(ExitCodes.NOT_FOUND, "--topic", "typo")).contains("selects no topic");
 
         source.create("good", 0);
@@ -159,7 +162,8 @@ class RocketMqImportTest {
                     .contains("larchmq placement set jobs --shards main");
 
             run(main, ExitCodes.OK, "placement", "set", "jobs", "--shards", "main");
-            await().until(() -> !run(main, ExitCodes.OK, "migration", "show", "jobs").contains("placement"));
+            await().until(() ->
+                    !run(main, ExitCodes.OK, "migration", "show", "jobs").contains("placement"));
             run(other, ExitCodes.OK, "import", "--from-rocketmq", source.address());
             assertThat(backlog(other, "workers", "jobs", 0)).containsExactly("1 pending");
             assertThat(backlog(other, "workers", "%RETRY%workers", 0)).hasSize(2);
@@ -206,7 +210,8 @@ class RocketMqImportTest {
         String retries = "%RETRY%" + group;
         for (String name : List.of(topic, retries, retries + "_" + topic, "%DLQ%" + group)) source.create(name, 0);
         for (String body : List.of("consumed", "pending")) source.store(topic, 0, NOW, body, Map.of());
-        for (String body : List.of("consumed", "retry")) source.store(retries, 0, NOW, body, Map.of("RETRY_TOPIC", topic));
+        for (String body : List.of("consumed", "retry"))
+            source.store(retries, 0, NOW, body, Map.of("RETRY_TOPIC", topic));
         source.store(retries + "_" + topic, 0, NOW, "popped", Map.of());
         source.store("%DLQ%" + group, 0, NOW, "dead", Map.of("RETRY_TOPIC", topic));
         source.commit(group, topic, "{0:1}");
@@ -214,7 +219,8 @@ class RocketMqImportTest {
     }
 
     private String migrate(int exitCode, String... options) {
-        Stream<String> words = Stream.concat(Stream.of("import", "--from-rocketmq", source.address()), Stream.of(options));
+        Stream<String> words =
+                Stream.concat(Stream.of("import", "--from-rocketmq", source.address()), Stream.of(options));
         return run(broker, exitCode, words.toArray(String[]::new));
     }
 
@@ -225,10 +231,12 @@ class RocketMqImportTest {
     }
 
     /** The offset and body of each message from the group's offset on. */
-    private static List<String> backlog(AdministeredBroker on, String group, String topic, int queue) throws IOException {
+    private static List<String> backlog(AdministeredBroker on, String group, String topic, int queue)
+            throws IOException {
         long offset = call(on, 14, group, topic, queue, 0).fields().number("offset", -1);
         return pull(on, group, topic, queue, offset).stream()
-                .map(message -> message.offset() + " " + UTF_8.decode(message.decode(queue).body()))
+                .map(message -> message.offset() + " "
+                        + UTF_8.decode(message.decode(queue).body()))
                 .toList();
     }
 

@@ -112,7 +112,8 @@ final class ConsumerGroupFixture implements FeatureFixture {
         int first = recorded.indexOf("# group billing of " + INVOICES);
         List<String> kept = new ArrayList<>(recorded.subList(0, first));
         for (String line : recorded.subList(first, recorded.size())) {
-            boolean isCopy = line.startsWith("old ") && kept.get(kept.size() - 1).startsWith("new ");
+            boolean isCopy =
+                    line.startsWith("old ") && kept.get(kept.size() - 1).startsWith("new ");
             if (!isCopy) kept.add(line.replace("beginning: 13", "beginning: 10"));
         }
         return kept;
@@ -125,7 +126,8 @@ final class ConsumerGroupFixture implements FeatureFixture {
     static List<String> countingOnlyFailures(List<String> recorded) {
         int failed = recorded.indexOf("# group billing of " + INVOICES) + 1;
         return IntStream.range(0, recorded.size())
-                .mapToObj(i -> i == failed ? recorded.get(i) : recorded.get(i).replace("reconsumed: 1", "reconsumed: 0"))
+                .mapToObj(
+                        i -> i == failed ? recorded.get(i) : recorded.get(i).replace("reconsumed: 1", "reconsumed: 0"))
                 .toList();
     }
 }

@@ -107,6 +107,7 @@ class Release03DataTest {
         List<String> recorded = ConsumerGroupFixture.withoutResends(
                 Files.readAllLines(Fixtures.RELEASES.resolve(fixture + "-features.txt")));
         assertThat(FeatureFixture.transcript(Fixtures.clientView(broker), fixture.endsWith("shards")))
-                .containsExactlyElementsOf(hasPositions ? ConsumerGroupFixture.countingOnlyFailures(recorded) : recorded);
+                .containsExactlyElementsOf(
+                        hasPositions ? ConsumerGroupFixture.countingOnlyFailures(recorded) : recorded);
     }
 }

@@ -130,7 +130,11 @@ final class RemotingClient implements AutoCloseable {
             Map<String, Object> response = Json.readObject(in.readNBytes(headerBytes));
             byte[] rest = in.readNBytes(frameBytes - Integer.BYTES - headerBytes);
             if (((Long) response.get("flag") & RESPONSE_FLAG) != 0)
-                return new Response((Long) response.get("code"), response.get("remark"), (Map<?, ?>) response.get("extFields"), ByteBuffer.wrap(rest));
+                return new Response(
+                        (Long) response.get("code"),
+                        response.get("remark"),
+                        (Map<?, ?>) response.get("extFields"),
+                        ByteBuffer.wrap(rest));
         }
     }
 

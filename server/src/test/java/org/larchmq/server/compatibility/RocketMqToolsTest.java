@@ -211,7 +211,8 @@ class RocketMqToolsTest {
                 .ignoreExceptions()
                 .untilAsserted(() -> main.call("placement set", "pattern", name, "shards", "main,b", "by", "key"));
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> main.items("placement list").stream().allMatch(rule -> "stable".equals(rule.get("phase"))));
+                .until(() ->
+                        main.items("placement list").stream().allMatch(rule -> "stable".equals(rule.get("phase"))));
         call(UPDATE_TOPIC, "writeQueueNums", 16);
         switchModes(main);
         createBacklog(main, 16);

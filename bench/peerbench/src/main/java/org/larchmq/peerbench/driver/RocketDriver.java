@@ -46,7 +46,8 @@ record RocketDriver(String nameServer, Style style, boolean topic) implements Dr
         DefaultMQProducer producer = start(new DefaultMQProducer());
         try {
             var api = producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
-            for (var broker : api.getBrokerClusterInfo(20_000).getBrokerAddrTable().values())
+            for (var broker :
+                    api.getBrokerClusterInfo(20_000).getBrokerAddrTable().values())
                 api.createSubscriptionGroup(broker.selectBrokerAddr(), group, 20_000);
         } finally {
             producer.shutdown();

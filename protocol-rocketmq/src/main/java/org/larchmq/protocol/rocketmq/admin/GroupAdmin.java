@@ -66,8 +66,8 @@ public final class GroupAdmin {
         if (!options.object("attributes").fields().isEmpty()
                 || !options.objects("subscriptionDataSet").isEmpty())
             throw unsupported("a group has no attributes or preset subscriptions; leave them out");
-        if (!session.may(Permission.MANAGE, retryTopic) || !session.layout(retryTopic).supportsPositions())
-            return "its first consumer creates it";
+        if (!session.may(Permission.MANAGE, retryTopic)
+                || !session.layout(retryTopic).supportsPositions()) return "its first consumer creates it";
         session.broker().set(retryTopic, TopicCatalog.QUEUES, "1");
         return "declared";
     }
@@ -106,7 +106,9 @@ public final class GroupAdmin {
                 .forEach(each -> subscriptions.put(Topics.nameOf(each.kind(), each.name()), describe(each)));
         GroupMember newest = members.get(members.size() - 1);
         return Optional.of(Map.ofEntries(
-                Map.entry("connectionSet", members.stream().map(GroupAdmin::describe).toList()),
+                Map.entry(
+                        "connectionSet",
+                        members.stream().map(GroupAdmin::describe).toList()),
                 Map.entry("subscriptionTable", subscriptions),
                 Map.entry("consumeType", newest.isPush() ? "CONSUME_PASSIVELY" : "CONSUME_ACTIVELY"),
                 Map.entry("messageModel", newest.isBroadcasting() ? "BROADCASTING" : "CLUSTERING"),

@@ -38,7 +38,8 @@ public final class MessageQueries {
     public List<ByteBuffer> byKey(Json request) {
         String topic = TopicAdmin.checkTopic(request.text("topic"));
         session.require(Permission.BROWSE, topic);
-        if (!request.text("indexType").matches("|K|U") || !request.text("lastKey").isEmpty())
+        if (!request.text("indexType").matches("|K|U")
+                || !request.text("lastKey").isEmpty())
             throw new ProtocolException(
                     ErrorCode.UNSUPPORTED, "queries by tag and paged queries are not supported; use `larchmq sql`");
         boolean isUniqueKey = Boolean.parseBoolean(request.text("_UNIQUE_KEY_QUERY"))

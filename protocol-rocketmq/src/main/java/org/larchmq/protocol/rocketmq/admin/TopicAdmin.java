@@ -29,8 +29,9 @@ public final class TopicAdmin {
     private static final String READ_ONLY = DestinationSettings.READ_ONLY.name();
 
     /** What holds for every topic: it takes all these types of messages, and is not compacted. */
-    private static final String SUPPORTED_ATTRIBUTE = "|\\+message\\.type=(UNSPECIFIED|NORMAL|FIFO|DELAY|TRANSACTION|MIXED)"
-            + "|\\+cleanup\\.policy=DELETE|\\+queue\\.type=SimpleCQ";
+    private static final String SUPPORTED_ATTRIBUTE =
+            "|\\+message\\.type=(UNSPECIFIED|NORMAL|FIFO|DELAY|TRANSACTION|MIXED)"
+                    + "|\\+cleanup\\.policy=DELETE|\\+queue\\.type=SimpleCQ";
 
     private final AdminSession session;
     private final TopicCatalog catalog;
@@ -92,7 +93,9 @@ public final class TopicAdmin {
         Topics.address(topic);
         boolean isStrict = session.may(Permission.MANAGE, topic);
         if (isStrict) checkSupported(topic, request);
-        if (!isStrict || session.may(Permission.SEND, topic) || !session.broker().exists(topic)) create(topic);
+        if (!isStrict
+                || session.may(Permission.SEND, topic)
+                || !session.broker().exists(topic)) create(topic);
         PositionAnswer.Layout layout = session.layout(topic);
         try {
             if (!isStrict) checkSupported(topic, request);
@@ -147,8 +150,7 @@ public final class TopicAdmin {
         long perm = request.number("perm", perm(layout)) & ~INHERIT;
         if (perm != perm(layout)) session.require(Permission.MANAGE, topic);
         if (queues != layout.writeQueues()) {
-            if (session.broker().isOverridden(topic, TopicCatalog.QUEUES))
-                session.require(Permission.MANAGE, topic);
+            if (session.broker().isOverridden(topic, TopicCatalog.QUEUES)) session.require(Permission.MANAGE, topic);
             session.broker().set(topic, TopicCatalog.QUEUES, Long.toString(queues));
         }
         if (perm != perm(layout)) session.broker().set(topic, READ_ONLY, Boolean.toString(perm == READ));

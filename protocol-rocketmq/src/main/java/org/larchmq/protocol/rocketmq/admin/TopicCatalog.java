@@ -27,8 +27,8 @@ public final class TopicCatalog {
 
     /** Includes a retry topic for every group, because tools discover groups that way. */
     public List<String> topics() {
-        Stream<String> stored = session.broker().topics().stream()
-                .filter(topic -> !GroupTopicNames.isRetry(topic) && mayBrowse(topic));
+        Stream<String> stored =
+                session.broker().topics().stream().filter(topic -> !GroupTopicNames.isRetry(topic) && mayBrowse(topic));
         return Stream.concat(stored, groups().stream().map(group -> Topics.RETRY + group))
                 .filter(Topics::isValidName)
                 .sorted()

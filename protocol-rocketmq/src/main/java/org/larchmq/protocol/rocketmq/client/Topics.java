@@ -65,7 +65,8 @@ public final class Topics {
     }
 
     /** Without positions, a group's dead-letter topic is its part of the dead-letter queue. */
-    static ConsumerRequest.Source source(String topic, Filter filter, String deadLetterQueue, boolean supportsPositions) {
+    static ConsumerRequest.Source source(
+            String topic, Filter filter, String deadLetterQueue, boolean supportsPositions) {
         if (checkName(topic).startsWith(DEAD_LETTERS)) {
             if (supportsPositions) return new ConsumerRequest.Source(DestinationKind.TOPIC, topic, filter.selector());
             String ofGroup = DeliveryProperties.SUBSCRIPTION + " "

@@ -99,7 +99,8 @@ public final class TransactionalMessages {
                 message.properties(), SystemProperties.CHECK_AFTER_SECONDS); // rejects a malformed value now
         listen(group, true);
         MessageId id = session.nextMessageId();
-        MessageRef encoded = StoredForm.toBuilder(message, session.supportsPositions()).encode(id.producerId(), id.sequence(), message.body());
+        MessageRef encoded = StoredForm.toBuilder(message, session.supportsPositions())
+                .encode(id.producerId(), id.sequence(), message.body());
         publisher.prepare(topic, List.of(message), reply, address -> {
             connection.memory().reserve(encoded.size());
             session.open(address, answer -> {

@@ -175,8 +175,7 @@ public final class EmulatedConsumers {
             resume(key, consumer, pull, subscribed);
             return;
         }
-        Filter filter =
-                group.isPush() || pull.filter() == null ? group.filterOf(key.topic) : pull.filter();
+        Filter filter = group.isPush() || pull.filter() == null ? group.filterOf(key.topic) : pull.filter();
         if (filter == null) throw Failures.notRegistered();
         consumer.subscribe(filter, start(group), !group.isPush(), subscribed);
     }
@@ -192,8 +191,7 @@ public final class EmulatedConsumers {
             String name = Topics.subscription(key.group, key.topic);
             session.request((broker, id) -> broker.findSubscription(id, name, true), answer -> {
                 if (consumer.isSubscribed()) done.accept(Answer.DONE);
-                else if (answer instanceof Answer.SubscriptionFound found
-                        && described(key.group) == null)
+                else if (answer instanceof Answer.SubscriptionFound found && described(key.group) == null)
                     consumer.subscribe(
                             stated != null
                                     ? stated

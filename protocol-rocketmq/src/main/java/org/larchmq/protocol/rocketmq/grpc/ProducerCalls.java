@@ -49,7 +49,8 @@ final class ProducerCalls {
     private final int maxBodyBytes;
     private final Sdk sdk;
 
-    ProducerCalls(EdgeSession session, Publisher publisher, TransactionalMessages transactions, int maxBodyBytes, Sdk sdk) {
+    ProducerCalls(
+            EdgeSession session, Publisher publisher, TransactionalMessages transactions, int maxBodyBytes, Sdk sdk) {
         this.sdk = sdk;
         this.session = session;
         this.publisher = publisher;
@@ -73,7 +74,8 @@ final class ProducerCalls {
             for (int i = 0; i < receipts.size(); i++) {
                 // the later messages of a batch may be in other queues
                 long offset = i == 0 && stored.first() != null ? stored.first().offset() : PositionRequest.NONE;
-                response.message(ENTRIES, receipts.get(i).encode(topic, stored.ids().get(i), offset));
+                response.message(
+                        ENTRIES, receipts.get(i).encode(topic, stored.ids().get(i), offset));
             }
             call.respond(response);
         });
@@ -104,7 +106,9 @@ final class ProducerCalls {
             transactions.decide(topic, id, Knowledge.UNKNOWN, false, answer -> {});
             call.respond(Status.OK
                     .response()
-                    .message(ENTRIES, receipt.encode(topic, id, PositionRequest.NONE).string(TRANSACTION_ID, id.toString())));
+                    .message(
+                            ENTRIES,
+                            receipt.encode(topic, id, PositionRequest.NONE).string(TRANSACTION_ID, id.toString())));
         });
     }
 

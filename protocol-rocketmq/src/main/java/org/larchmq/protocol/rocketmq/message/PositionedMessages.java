@@ -18,7 +18,8 @@ public final class PositionedMessages {
 
     /** @throws ProtocolException if the message is malformed, or too large for RocketMQ clients */
     public static RocketMessage read(PositionAnswer.Message message) {
-        MessageRef stored = new MessageRef(message.encoded(), 0, message.encoded().limit());
+        MessageRef stored =
+                new MessageRef(message.encoded(), 0, message.encoded().limit());
         MessageReader reader = new MessageReader(stored, message.trail());
         ByteBuffer largeBody = message.largeBody();
         if (largeBody != null) reader.replaceBody(largeBody);

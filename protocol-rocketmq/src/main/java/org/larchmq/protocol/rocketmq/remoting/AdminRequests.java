@@ -88,8 +88,8 @@ final class AdminRequests {
         this.statistics = new BrokerStatistics(session, brokerName);
         this.messages = new MessageQueries(
                 session,
-                (topic, queue, message) ->
-                        RemotingMessages.encode(topic, queue, message, connection.route().dialled()));
+                (topic, queue, message) -> RemotingMessages.encode(
+                        topic, queue, message, connection.route().dialled()));
     }
 
     void heartbeat(Command request, Heartbeat heartbeat) {
@@ -110,7 +110,7 @@ final class AdminRequests {
         AdminCode code = AdminCode.of(request.code());
         if (code == null) return false;
         if (request.body().array().length > MAX_REQUEST_BYTES) // the array is the whole frame
-            throw ProtocolException.malformed("an administrative request has at most " + MAX_REQUEST_BYTES + " bytes");
+        throw ProtocolException.malformed("an administrative request has at most " + MAX_REQUEST_BYTES + " bytes");
         boolean hasBody = code == AdminCode.GROUP_UPDATE || code == AdminCode.GROUP_MODE;
         Json fields = hasBody ? Json.parse(request.body()) : request.fields();
         Runnable work = () -> {
@@ -147,8 +147,13 @@ final class AdminRequests {
         if (refusal.code() == ErrorCode.AUTHORIZATION)
             session.audit(code.action(), target, AuditEvent.Result.REFUSED, text);
         else if (code.isAudited())
-            session.audit(code.action(), target, AuditEvent.Result.FAILED, refusal.code().text());
-        if (code == AdminCode.MESSAGE_QUERY) session.logRefusal("a query failed; its client reports no message", refusal);
+            session.audit(
+                    code.action(),
+                    target,
+                    AuditEvent.Result.FAILED,
+                    refusal.code().text());
+        if (code == AdminCode.MESSAGE_QUERY)
+            session.logRefusal("a query failed; its client reports no message", refusal);
         return Result.of(ResponseCode.of(refusal.code()), text);
     }
 
@@ -188,7 +193,8 @@ final class AdminRequests {
             case MESSAGE_QUERY -> found(messages.byKey(fields));
             case MESSAGE_VIEW -> view(topic, fields.number("offset", 0));
             case BROKER_PROGRESS -> json(offsets.progressOfAll());
-            case BROKER_CONFIGURATION -> Result.bytes("", statistics.configuration().getBytes(UTF_8));
+            case BROKER_CONFIGURATION ->
+                Result.bytes("", statistics.configuration().getBytes(UTF_8));
             case BROKER_STATUS -> json(statistics.runtime(Command.VERSION));
             case BROKER_STATISTIC -> json(statistics.windows(fields.text("statsName"), fields.text("statsKey")));
         };
@@ -234,8 +240,13 @@ final class AdminRequests {
                 .orElseThrow(() -> notConnected("consumer"));
         boolean withStacks = Boolean.parseBoolean(fields.text("jstackEnable"));
         Map<String, ?> question = Map.of("consumerGroup", group, "clientId", client.id(), "jstackEnable", withStacks);
-        Optional<Command> answer = session.await(client.connection(), done -> client.out()
-                .call(AdminCode.CONSUMER_STATUS.number(), question, reply -> done.accept(Optional.ofNullable(reply))));
+        Optional<Command> answer = session.await(
+                client.connection(),
+                done -> client.out()
+                        .call(
+                                AdminCode.CONSUMER_STATUS.number(),
+                                question,
+                                reply -> done.accept(Optional.ofNullable(reply))));
         return answer.filter(reply -> reply.code() == ResponseCode.SUCCESS)
                 .map(reply -> new Result(ResponseCode.SUCCESS, "", Map.of(), List.of(reply.body())))
                 .orElse(Result.of(ResponseCode.SYSTEM_ERROR, "the consumer did not report its status; try again"));

@@ -31,7 +31,14 @@ import org.larchmq.protocol.rocketmq.message.Json;
  */
 @NullMarked
 record Command(
-        int code, int opaque, int flag, String language, int version, boolean readsBinary, Json fields, ByteBuffer body) {
+        int code,
+        int opaque,
+        int flag,
+        String language,
+        int version,
+        boolean readsBinary,
+        Json fields,
+        ByteBuffer body) {
     static final int RESPONSE = 1, ONE_WAY = 2;
     private static final int JSON = 0, BINARY = 1;
     private static final int MAX_HEADER_BYTES = 256 << 10;

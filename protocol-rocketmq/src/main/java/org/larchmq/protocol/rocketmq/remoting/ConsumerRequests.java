@@ -59,7 +59,12 @@ final class ConsumerRequests {
         this.session = session;
         this.out = out;
         DeliveryEncoder encoder = (topic, message, queueId, token, reconsumeTimes) -> RemotingMessages.encode(
-                topic, message, queueId, token, reconsumeTimes, connection.route().dialled());
+                topic,
+                message,
+                queueId,
+                token,
+                reconsumeTimes,
+                connection.route().dialled());
         this.emulated =
                 new EmulatedConsumers(connection, session, settings, encoder, beforeFlush, orderly, () -> heartbeat);
         this.handover = new Handover(connection, emulated, () -> register(new Countdown(() -> {})));
@@ -270,8 +275,12 @@ final class ConsumerRequests {
         } else {
             pops.leave((group, topic) -> group.equals(request.group()) && topic.equals(request.topic()));
             NameServer names = NameServer.of(settings, connection.route().dialled());
-            Consumer<List<String>> divide = clientIds -> names.findQueues(request.topic(), connection, response, queues ->
-                    response.succeedWithJson(request.pullResponse(brokerName, request.share(queues.read(), clientIds))));
+            Consumer<List<String>> divide = clientIds -> names.findQueues(
+                    request.topic(),
+                    connection,
+                    response,
+                    queues -> response.succeedWithJson(
+                            request.pullResponse(brokerName, request.share(queues.read(), clientIds))));
             if (request.isBroadcasting()) divide.accept(List.of(request.clientId()));
             else listMembers(request.group(), response, divide);
         }

@@ -36,7 +36,11 @@ record NameServer(String address, int queues, String brokerName) {
     record Queues(int read, int write, int perm) {}
 
     void route(String topic, EdgeConnection connection, Response response) {
-        findQueues(topic, connection, response, found -> response.succeedWithJson(route(found.read, found.write, found.perm)));
+        findQueues(
+                topic,
+                connection,
+                response,
+                found -> response.succeedWithJson(route(found.read, found.write, found.perm)));
     }
 
     /** Refuses the request if the topic has no route. */

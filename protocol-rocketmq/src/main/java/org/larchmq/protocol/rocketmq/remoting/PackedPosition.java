@@ -38,6 +38,7 @@ public record PackedPosition(boolean isRetry, int queue, long offset) {
     /** Returns null if the number is not a position. */
     public static @Nullable PackedPosition unpack(long packed) {
         if (packed < MARKER) return null;
-        return new PackedPosition((packed & RETRY) != 0, (int) (packed >>> OFFSET_BITS) & MAX_QUEUE, packed & MAX_OFFSET);
+        return new PackedPosition(
+                (packed & RETRY) != 0, (int) (packed >>> OFFSET_BITS) & MAX_QUEUE, packed & MAX_OFFSET);
     }
 }

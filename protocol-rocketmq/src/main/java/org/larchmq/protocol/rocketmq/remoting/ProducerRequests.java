@@ -75,9 +75,15 @@ final class ProducerRequests {
         if (messages.size() > 1 && messages.stream().anyMatch(RocketMessage::isTransactional))
             throw ProtocolException.malformed("a batch cannot have a transactional message");
         if (messages.size() > 1) publisher.send(topic, messages, response, stored);
-        else if (request.isReply()) replies.reply(first, response, ids -> stored.accept(new Publisher.Stored(ids, null)));
+        else if (request.isReply())
+            replies.reply(first, response, ids -> stored.accept(new Publisher.Stored(ids, null)));
         else if (first.isTransactional())
-            transactions.prepare(request.producerGroup(), topic, first, response, id -> stored.accept(new Publisher.Stored(List.of(id), null)));
+            transactions.prepare(
+                    request.producerGroup(),
+                    topic,
+                    first,
+                    response,
+                    id -> stored.accept(new Publisher.Stored(List.of(id), null)));
         else if (ReplyQueue.isRequest(first))
             replies.expectReply(first, response, () -> publisher.send(topic, messages, response, stored));
         else publisher.send(topic, messages, response, stored);
@@ -163,6 +169,9 @@ final class ProducerRequests {
 
     void recall(Json fields, Response response) {
         publisher.recall(
-                fields.text("recallHandle"), response, uniqueKey -> response.succeed(Map.of("msgId", uniqueKey, SystemProperties.REGION, SystemProperties.DEFAULT_REGION)));
+                fields.text("recallHandle"),
+                response,
+                uniqueKey -> response.succeed(
+                        Map.of("msgId", uniqueKey, SystemProperties.REGION, SystemProperties.DEFAULT_REGION)));
     }
 }

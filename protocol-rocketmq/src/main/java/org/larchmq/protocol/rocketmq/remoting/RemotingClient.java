@@ -43,7 +43,8 @@ public final class RemotingClient implements Closeable {
      * @param accessKey empty for unsigned requests
      * @param tls null for plain TCP
      */
-    public record Security(String accessKey, String secretKey, @Nullable SSLContext tls) {
+    public record Security(
+            String accessKey, String secretKey, @Nullable SSLContext tls) {
         @Override
         public String toString() {
             return "Security[hidden]";

@@ -109,7 +109,8 @@ final class RemotingHandler implements ProtocolHandler {
                 else if (!session.retries.sendCopy(send, response)) session.consumers.sentCopy(send, response);
             }
             case RequestCode.CONSUMER_SEND_MESSAGE_BACK -> {
-                if (!session.retries.sendBack(request.fields(), response)) session.consumers.dispatch(request, response);
+                if (!session.retries.sendBack(request.fields(), response))
+                    session.consumers.dispatch(request, response);
             }
             case RequestCode.END_TRANSACTION -> session.producers.endTransaction(request.fields(), response);
             case RequestCode.RECALL_MESSAGE -> session.producers.recall(request.fields(), response);

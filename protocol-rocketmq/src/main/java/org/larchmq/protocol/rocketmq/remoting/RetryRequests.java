@@ -50,7 +50,8 @@ final class RetryRequests {
 
     private static OnReturn outcome(long delayLevel) {
         if (delayLevel < 0) return REJECTED;
-        return new OnReturn(delayLevel == 0 ? OnReturn.AS_SET : SystemProperties.delayOfLevelMillis(delayLevel), "", CAUSE);
+        return new OnReturn(
+                delayLevel == 0 ? OnReturn.AS_SET : SystemProperties.delayOfLevelMillis(delayLevel), "", CAUSE);
     }
 
     private static int maxDeliveries(long maxRetries) {
@@ -79,9 +80,10 @@ final class RetryRequests {
                 OnReturn.causedBy(CAUSE));
         boolean isExhausted = report.maxDeliveries() > 0 && report.attempts() >= report.maxDeliveries();
         session.request((broker, id) -> broker.positions(id, report), answer -> {
-            // A message that is gone was settled, perhaps by this request's first attempt. An orderly consumer must move on.
-            if (answer instanceof Answer.Refused refused && !(isExhausted && refused.code() == ErrorCode.CONSUMER_UNKNOWN))
-                response.refuse(refused);
+            // A message that is gone was settled, perhaps by this request's first attempt. An orderly consumer must
+            // move on.
+            if (answer instanceof Answer.Refused refused
+                    && !(isExhausted && refused.code() == ErrorCode.CONSUMER_UNKNOWN)) response.refuse(refused);
             else response.succeed(Map.of("msgId", "0".repeat(32), "queueId", 0, "queueOffset", PositionRequest.NONE));
         });
         return true;

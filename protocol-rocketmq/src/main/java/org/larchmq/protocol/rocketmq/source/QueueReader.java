@@ -48,8 +48,8 @@ public final class QueueReader {
         }
         for (PulledMessage message : PulledMessage.decodeAll(response.body())) {
             if (message.offset() < next || message.offset() >= following) {
-                throw new RemotingClient.RefusedException("RocketMQ returns offset " + message.offset() + " instead of "
-                        + next + " of " + queue.name());
+                throw new RemotingClient.RefusedException(
+                        "RocketMQ returns offset " + message.offset() + " instead of " + next + " of " + queue.name());
             }
             next = message.offset() + 1;
             if (message.offset() < queue.max()) pulled.add(message);

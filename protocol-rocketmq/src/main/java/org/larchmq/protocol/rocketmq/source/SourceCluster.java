@@ -84,7 +84,9 @@ public record SourceCluster(List<SourceBroker> brokers) implements Closeable {
 
     /** Why the messages of a topic cannot be read by their offsets, with a remedy. */
     public Optional<String> obstacle(String topic) {
-        return brokers.stream().flatMap(broker -> broker.obstacle(topic).stream()).findFirst();
+        return brokers.stream()
+                .flatMap(broker -> broker.obstacle(topic).stream())
+                .findFirst();
     }
 
     /** Asks for the current bounds of a topic's queues. */

@@ -212,7 +212,9 @@ class ReceiptHandlesTest {
         for (int i = 0; i < 24; i++) {
             ProtoWriter message = client.message("m" + i, Map.of(), new ProtoWriter().string(17, "group" + i));
             byte[] request = RawGrpcClient.framed(new ProtoWriter().message(1, message));
-            sent.put("m" + i, client.call("SendMessage", request).get(0).message(2).number(4));
+            sent.put(
+                    "m" + i,
+                    client.call("SendMessage", request).get(0).message(2).number(4));
         }
         Set<List<Long>> positions = new HashSet<>();
         for (int i = 0; i < sent.size(); i++) {

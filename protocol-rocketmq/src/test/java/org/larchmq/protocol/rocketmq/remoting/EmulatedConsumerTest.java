@@ -202,7 +202,11 @@ class EmulatedConsumerTest {
                 "the handover's lock",
                 () -> cluster.onShard(
                         "main",
-                        shard -> !shard.state().settings().access().under("lock/").isEmpty()));
+                        shard -> !shard.state()
+                                .settings()
+                                .access()
+                                .under("lock/")
+                                .isEmpty()));
         RawRemotingClient next = remoting().named("next").subscribe("*");
         assertThat(next.lock()).isFalse();
         client.commit(ORDERLY_OFFSETS + 2);

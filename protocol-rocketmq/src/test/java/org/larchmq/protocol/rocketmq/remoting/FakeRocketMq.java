@@ -104,7 +104,8 @@ public final class FakeRocketMq implements AutoCloseable {
                     Reply reply = answer(request.code(), request.fields());
                     String remark = "request of " + request.fields().text("AccessKey");
                     ByteBuf out = Unpooled.buffer();
-                    Command.encode(out, false, reply.code, request.opaque(), 1, remark, reply.fields, reply.body.length);
+                    Command.encode(
+                            out, false, reply.code, request.opaque(), 1, remark, reply.fields, reply.body.length);
                     socket.getOutputStream().write(ByteBufUtil.getBytes(out.writeBytes(reply.body)));
                 }
             } catch (IOException closed) {
@@ -120,8 +121,10 @@ public final class FakeRocketMq implements AutoCloseable {
         return switch (code) {
             case 106 -> Reply.of("{\"brokerAddrTable\":{\"a\":{\"brokerAddrs\":{0:\"" + address() + "\"}}}}");
             case 21 ->
-                table("topicConfigTable", topics, queues -> "{perm:6,readQueueNums:%1$d,writeQueueNums:%1$d}"
-                        .formatted(queues.size()));
+                table(
+                        "topicConfigTable",
+                        topics,
+                        queues -> "{perm:6,readQueueNums:%1$d,writeQueueNums:%1$d}".formatted(queues.size()));
             case 43 -> table("offsetTable", offsets, Function.identity());
             case 26 -> Reply.of("messageDelayLevel=1s");
             case 45 -> Reply.of("{offsetTable:{1:0}}");
@@ -147,7 +150,9 @@ public final class FakeRocketMq implements AutoCloseable {
         long from = fields.number("queueOffset", 0);
         long next = Math.min(queue.max(), from + MESSAGES_PER_PULL);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        queue.messages.subList((int) (from - queue.min), (int) (next - queue.min)).forEach(body::writeBytes);
+        queue.messages
+                .subList((int) (from - queue.min), (int) (next - queue.min))
+                .forEach(body::writeBytes);
         return new Reply(0, Map.of("nextBeginOffset", next), body.toByteArray());
     }
 

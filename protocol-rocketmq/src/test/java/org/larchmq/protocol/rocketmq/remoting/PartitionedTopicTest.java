@@ -100,8 +100,12 @@ class PartitionedTopicTest {
     }
 
     private static void set(String topic, String setting, String value) {
-        ShardedCluster.get(cluster.onShard("main", shard -> shard.administrator().changes().set("topic://" + topic, setting, value)));
-        ShardedCluster.await("the setting on b", () -> cluster.onShard("b", shard -> shard.state().settings().values().containsKey("topic://" + topic)));
+        ShardedCluster.get(cluster.onShard(
+                "main", shard -> shard.administrator().changes().set("topic://" + topic, setting, value)));
+        ShardedCluster.await(
+                "the setting on b",
+                () -> cluster.onShard(
+                        "b", shard -> shard.state().settings().values().containsKey("topic://" + topic)));
     }
 
     @Test
@@ -122,10 +126,14 @@ class PartitionedTopicTest {
         new Placements(cluster).set(topic, SlotTable.By.NAME, owner);
         set(topic, "redelivery.delays", "1ms");
         RawRemotingClient client = remoting(proxy, topic).subscribe("*");
-        var received = client.pull((int) send(client, 0, owner, Map.of()).fields().number("queueId", -1), 0);
+        var received =
+                client.pull((int) send(client, 0, owner, Map.of()).fields().number("queueId", -1), 0);
         for (String next : List.of("%RETRY%group", "%DLQ%group")) {
-            var fields = Map.of("group", "group", "originTopic", topic, "offset", received.token(), "maxReconsumeTimes", 1);
-            assertThat(client.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields).code()).isZero();
+            var fields =
+                    Map.of("group", "group", "originTopic", topic, "offset", received.token(), "maxReconsumeTimes", 1);
+            assertThat(client.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields)
+                            .code())
+                    .isZero();
             received = remoting(proxy, next).subscribe("*").pull(queue, 0);
             assertThat(received.body()).isEqualTo(owner);
         }

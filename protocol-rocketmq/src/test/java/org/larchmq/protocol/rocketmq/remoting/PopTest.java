@@ -97,13 +97,20 @@ class PopTest extends RocketBroker {
         for (int round = 0; round < 2; round++) {
             client.subscribe(Map.of("groupName", GROUP), Map.of());
             for (String price : List.of("1", "5")) client.send(price, Map.of("price", price));
-            assertThat(pop(client, Map.of("expType", "SQL92", "exp", "price > 3")).body())
+            assertThat(pop(client, Map.of("expType", "SQL92", "exp", "price > 3"))
+                            .body())
                     .isEqualTo("5");
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"order, true, 3", "queueId, 0, 3", "topic, %RETRY%popping, 3", "maxMsgNums, 0, 13", "invisibleTime, 0, 13"})
+    @CsvSource({
+        "order, true, 3",
+        "queueId, 0, 3",
+        "topic, %RETRY%popping, 3",
+        "maxMsgNums, 0, 13",
+        "invisibleTime, 0, 13"
+    })
     void popThatCannotBeServedIsRefused(String field, String value, int code) throws IOException {
         assertThat(tryPop(remoting(), Map.of(field, value)).code()).isEqualTo(code);
     }
@@ -111,11 +118,13 @@ class PopTest extends RocketBroker {
     @Test
     void malformedHandlesFailTheirRequestOnly() throws IOException {
         RawRemotingClient client = remoting();
-        assertThat(client.call(RequestCode.ACK_MESSAGE, Map.of("extraInfo", "1 2")).code())
+        assertThat(client.call(RequestCode.ACK_MESSAGE, Map.of("extraInfo", "1 2"))
+                        .code())
                 .isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
         for (String bits : List.of("", "?", "/".repeat(1000))) {
             byte[] batch = Json.encode(Map.of("acks", List.of(Map.of("b", bits))));
-            assertThat(client.call(RequestCode.BATCH_ACK_MESSAGE, Map.of(), batch).code())
+            assertThat(client.call(RequestCode.BATCH_ACK_MESSAGE, Map.of(), batch)
+                            .code())
                     .isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
         }
     }

@@ -47,7 +47,9 @@ class PositionConsumerTest extends RocketBroker {
         RawRemotingClient client = remoting().subscribe("other");
         assertThat(Stream.of(0, 1, 2).map(offset -> client.tryPull(offset).code()))
                 .containsExactly(
-                        ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_NOT_FOUND, ResponseCode.PULL_OFFSET_MOVED);
+                        ResponseCode.PULL_RETRY_IMMEDIATELY,
+                        ResponseCode.PULL_NOT_FOUND,
+                        ResponseCode.PULL_OFFSET_MOVED);
     }
 
     @Test
@@ -162,8 +164,8 @@ class PositionConsumerTest extends RocketBroker {
     void heartbeatWithoutSubscriptionsKeepsThemAndAsksForThem() throws IOException {
         send("a");
         RawRemotingClient client = remoting().subscribe("*");
-        Command response =
-                client.call(RequestCode.HEARTBEAT, Map.of(), Json.encode(Map.of("clientID", "raw", "withoutSub", true)));
+        Command response = client.call(
+                RequestCode.HEARTBEAT, Map.of(), Json.encode(Map.of("clientID", "raw", "withoutSub", true)));
         assertThat(response.fields().text("IS_SUB_CHANGE")).isEqualTo("true");
         assertThat(client.pull(0).body()).isEqualTo("a");
     }

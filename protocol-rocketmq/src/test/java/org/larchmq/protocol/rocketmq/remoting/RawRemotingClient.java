@@ -162,7 +162,8 @@ public final class RawRemotingClient {
 
     private Command changeLock(int code) {
         var queues = List.of(Map.of("topic", topic));
-        return call(code, Map.of(), Json.encode(Map.of("clientId", clientId, "consumerGroup", "group", "mqSet", queues)));
+        return call(
+                code, Map.of(), Json.encode(Map.of("clientId", clientId, "consumerGroup", "group", "mqSet", queues)));
     }
 
     long offset(int code, Map<String, ?> fields) {

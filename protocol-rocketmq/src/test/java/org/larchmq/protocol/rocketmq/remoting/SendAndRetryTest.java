@@ -18,13 +18,19 @@ import org.larchmq.protocol.rocketmq.message.ProtoWriter;
 
 class SendAndRetryTest extends RocketBroker {
     private static long offsetOfSend(RawRemotingClient client, String properties) {
-        Command response = client.call(RequestCode.SEND_MESSAGE, Map.of("properties", properties.replace('=', '\1').replace(',', '\2')));
+        Command response = client.call(
+                RequestCode.SEND_MESSAGE,
+                Map.of("properties", properties.replace('=', '\1').replace(',', '\2')));
         assertThat(response.fields().text("MSG_REGION")).isEqualTo("DefaultRegion");
         return response.fields().number("queueOffset", 0);
     }
 
     private void set(String setting, String value) {
-        broker.inspection().administrator().orElseThrow().submit(admin -> admin.changes().set("topic://" + topic, setting, value)).join();
+        broker.inspection()
+                .administrator()
+                .orElseThrow()
+                .submit(admin -> admin.changes().set("topic://" + topic, setting, value))
+                .join();
     }
 
     private RawRemotingClient consumerOf(String name) throws IOException {
@@ -34,9 +40,11 @@ class SendAndRetryTest extends RocketBroker {
     @Test
     void repeatedMessageIsStoredUnlessItsTopicDeduplicatesResends() throws IOException {
         RawRemotingClient client = remoting();
-        assertThat(Stream.of("UNIQ_KEY=1", "UNIQ_KEY=1").map(each -> offsetOfSend(client, each))).containsExactly(0L, 1L);
+        assertThat(Stream.of("UNIQ_KEY=1", "UNIQ_KEY=1").map(each -> offsetOfSend(client, each)))
+                .containsExactly(0L, 1L);
         set("deduplication.rocketmqResends", "true");
-        assertThat(Stream.of("UNIQ_KEY=2,a=x,b=y", "b=y,a=x,UNIQ_KEY=2", "UNIQ_KEY=2,a=y,b=x").map(each -> offsetOfSend(client, each)))
+        assertThat(Stream.of("UNIQ_KEY=2,a=x,b=y", "b=y,a=x,UNIQ_KEY=2", "UNIQ_KEY=2,a=y,b=x")
+                        .map(each -> offsetOfSend(client, each)))
                 .containsExactly(2L, -1L, 3L);
     }
 
@@ -53,13 +61,19 @@ class SendAndRetryTest extends RocketBroker {
     @Test
     void exhaustedCopyThatNamesNoOriginalIsRefused() throws IOException {
         var copy = Map.of(
-                "topic", "%RETRY%group",
-                "producerGroup", "CLIENT_INNER_PRODUCER",
-                "reconsumeTimes", 2,
-                "maxReconsumeTimes", 1,
-                "properties", RemotingMessages.formatProperties(Map.of("RETRY_TOPIC", topic)));
+                "topic",
+                "%RETRY%group",
+                "producerGroup",
+                "CLIENT_INNER_PRODUCER",
+                "reconsumeTimes",
+                2,
+                "maxReconsumeTimes",
+                1,
+                "properties",
+                RemotingMessages.formatProperties(Map.of("RETRY_TOPIC", topic)));
 
-        assertThat(consumerOf(topic).call(RequestCode.SEND_MESSAGE, copy).code()).isNotZero();
+        assertThat(consumerOf(topic).call(RequestCode.SEND_MESSAGE, copy).code())
+                .isNotZero();
     }
 
     @Test
@@ -72,19 +86,31 @@ class SendAndRetryTest extends RocketBroker {
         long position = consumer.pull(0).token();
         for (String id : List.of("other", "A1")) {
             var fields = Map.of("group", "group", "originTopic", topic, "offset", position, "originMsgId", id);
-            assertThat(remoting().call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields).code() == 0).isEqualTo(id.equals("A1"));
+            assertThat(remoting()
+                                    .call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields)
+                                    .code()
+                            == 0)
+                    .isEqualTo(id.equals("A1"));
         }
         var retry = consumerOf("%RETRY%group").pull(0);
         assertThat(retry.reconsumeTimes()).isOne();
         assertThat(retry.properties()).containsEntry("RETRY_TOPIC", topic).containsEntry("ORIGIN_MESSAGE_ID", "A1");
 
         var copy = Map.of(
-                "topic", "%RETRY%group",
-                "producerGroup", "CLIENT_INNER_PRODUCER",
-                "reconsumeTimes", 21,
-                "maxReconsumeTimes", 20,
-                "properties", RemotingMessages.formatProperties(retry.properties()));
-        assertThat(remoting().call(RequestCode.SEND_MESSAGE, copy, "changed".getBytes(UTF_8)).code()).isZero();
+                "topic",
+                "%RETRY%group",
+                "producerGroup",
+                "CLIENT_INNER_PRODUCER",
+                "reconsumeTimes",
+                21,
+                "maxReconsumeTimes",
+                20,
+                "properties",
+                RemotingMessages.formatProperties(retry.properties()));
+        assertThat(remoting()
+                        .call(RequestCode.SEND_MESSAGE, copy, "changed".getBytes(UTF_8))
+                        .code())
+                .isZero();
         var deadLetter = consumerOf("%DLQ%group").pull(0);
         assertThat(deadLetter.reconsumeTimes()).isEqualTo(21);
         assertThat(deadLetter.body().equals(body)).as("has the stored body").isTrue();

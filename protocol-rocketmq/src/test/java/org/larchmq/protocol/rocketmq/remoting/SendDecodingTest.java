@@ -74,7 +74,8 @@ class SendDecodingTest {
         Map<String, String> properties = RemotingMessages.parseProperties("b\1x\2UNIQ_KEY\1K\2__KEY_PER_SEND\1\2");
         ByteBuffer body = StandardCharsets.UTF_8.encode("body");
         var message = new RocketMessage(properties, body, 0, 0, ByteBuffer.allocate(0), 0, 0, 0);
-        byte[] id = new DeduplicationId().read(StoredForm.toBuilder(message, false).encode(1, 1, body));
+        byte[] id =
+                new DeduplicationId().read(StoredForm.toBuilder(message, false).encode(1, 1, body));
         CRC32C expected = new CRC32C();
         expected.update(StandardCharsets.UTF_8.encode("bodybxUNIQ_KEYK"));
         assertThat(ByteBuffer.wrap(id).getInt(id.length - Integer.BYTES)).isEqualTo((int) expected.getValue());

@@ -102,9 +102,17 @@ class ShardedQueuesTest {
         assertThat(send(client, "new")).isEqualTo("11:0");
         assertThat(client.tryPull(7).code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
         client.commit(7);
-        var failure = Map.of("group", "group", "originTopic", "pruned", "offset", client.pull(11, 0).token());
-        assertThat(client.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, failure).code()).isZero();
-        assertThat(client.offset(RequestCode.QUERY_CONSUMER_OFFSET, Map.of("queueId", 11))).isOne();
+        var failure = Map.of(
+                "group",
+                "group",
+                "originTopic",
+                "pruned",
+                "offset",
+                client.pull(11, 0).token());
+        assertThat(client.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, failure).code())
+                .isZero();
+        assertThat(client.offset(RequestCode.QUERY_CONSUMER_OFFSET, Map.of("queueId", 11)))
+                .isOne();
     }
 
     @Test
@@ -117,12 +125,15 @@ class ShardedQueuesTest {
         client.write(
                 RequestCode.PULL_MESSAGE,
                 Map.of("queueId", 11, "queueOffset", 1, "maxMsgNums", 1, "sysFlag", 2, "suspendTimeoutMillis", 30_000));
-        assertThat(client.offset(RequestCode.GET_MAX_OFFSET, Map.of("queueId", 11))).isOne();
+        assertThat(client.offset(RequestCode.GET_MAX_OFFSET, Map.of("queueId", 11)))
+                .isOne();
 
         cluster.stop("b");
         try {
             assertThat(client.exchange(new byte[0]).code()).isNotIn(ResponseCode.SUCCESS, ResponseCode.PULL_NOT_FOUND);
-            assertThat(client.call(RequestCode.GET_MAX_OFFSET, Map.of("queueId", 11)).code()).isNotZero();
+            assertThat(client.call(RequestCode.GET_MAX_OFFSET, Map.of("queueId", 11))
+                            .code())
+                    .isNotZero();
             socket.close();
             client = connect("moved").subscribe("*");
             ByteBuf sends = Unpooled.buffer();
@@ -131,7 +142,8 @@ class ShardedQueuesTest {
                         sends, true, RequestCode.SEND_MESSAGE, i, Command.ONE_WAY, "", Map.of("topic", "moved"), 0);
             socket.getOutputStream().write(ByteBufUtil.getBytes(sends));
             assertThat(send(new RawRemotingClient(socket, "up"), "other")).isEqualTo("3:0");
-            assertThat(client.offset(RequestCode.GET_MAX_OFFSET, Map.of("queueId", 3))).isOne();
+            assertThat(client.offset(RequestCode.GET_MAX_OFFSET, Map.of("queueId", 3)))
+                    .isOne();
             assertThat(client.pull(3, 0).body()).isEqualTo("old");
         } finally {
             cluster.restart("b");

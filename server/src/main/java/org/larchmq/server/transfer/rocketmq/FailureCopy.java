@@ -55,8 +55,8 @@ final class FailureCopy {
     /** Also positive for a queue that has shrunk, so that {@link #copy} reports it. */
     long missing() {
         return queues.stream()
-                .mapToLong(queue -> Math.abs(
-                        queue.max() - Math.max(firstUnconsumed(queue), target.cursor(queue).next())))
+                .mapToLong(queue -> Math.abs(queue.max()
+                        - Math.max(firstUnconsumed(queue), target.cursor(queue).next())))
                 .sum();
     }
 
@@ -70,7 +70,8 @@ final class FailureCopy {
         }
         QueueMerge merge = new QueueMerge(target, options.skipsInvalid(), notices);
         for (SourceQueue queue : queues) merge.add(queue, firstUnconsumed(queue));
-        String deadLetters = target.setting(DestinationSettings.DEAD_LETTER_QUEUE).value();
+        String deadLetters =
+                target.setting(DestinationSettings.DEAD_LETTER_QUEUE).value();
         if (!options.isDryRun()) merge.copy(Long.MAX_VALUE, message -> address(message, deadLetters));
     }
 

@@ -30,7 +30,13 @@ public record ImportReport(
     public record GroupCounts(String group, String topic, long backlogInRocketmq, long backlogHere) {}
 
     ImportReport() {
-        this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        this(
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>());
     }
 
     public long missing() {

@@ -103,7 +103,8 @@ final class QueueMerge {
             this.next = cursor.next();
             this.reader = new QueueReader(source, Math.max(next, wantedFrom));
             // with the offset as its sequence, a message has the same ID in every pass
-            this.producerId = UUID.nameUUIDFromBytes(source.name().getBytes(UTF_8)).getMostSignificantBits();
+            this.producerId =
+                    UUID.nameUUIDFromBytes(source.name().getBytes(UTF_8)).getMostSignificantBits();
         }
 
         private int queue() {
@@ -139,7 +140,8 @@ final class QueueMerge {
                 line.put("deliveryTime", 0); // a property that schedules a message here did not do so there
                 target.store(source, queue(), next, next + 1, line, body);
             } catch (ProtocolException e) {
-                skipInvalid("the message at offset " + next + " of " + source.name() + " is invalid: " + e.getMessage());
+                skipInvalid(
+                        "the message at offset " + next + " of " + source.name() + " is invalid: " + e.getMessage());
             }
             next++;
         }
@@ -147,7 +149,8 @@ final class QueueMerge {
         private void skipInvalid(String reason) throws IOException {
             if (!skipsInvalid) {
                 target.flush();
-                throw new TopicFailure(reason + ". Remedy: save it with 'mqadmin queryMsgByOffset', and add --skip-invalid");
+                throw new TopicFailure(
+                        reason + ". Remedy: save it with 'mqadmin queryMsgByOffset', and add --skip-invalid");
             }
             notices.accept("Skipped: " + reason);
             target.skip(source, queue(), next, next + 1);

@@ -79,7 +79,9 @@ final class TopicCopy {
 
     long missing() {
         return queues.stream()
-                .mapToLong(queue -> Math.max(0, queue.max() - Math.max(queue.min(), target.cursor(queue).next())))
+                .mapToLong(queue -> Math.max(
+                        0,
+                        queue.max() - Math.max(queue.min(), target.cursor(queue).next())))
                 .sum();
     }
 
@@ -168,7 +170,8 @@ final class TopicCopy {
 
     /** Compares both sides as of the last {@link #survey}. */
     void compare(ImportReport report) {
-        long stored = queues.stream().mapToLong(queue -> queue.max() - queue.min()).sum();
+        long stored =
+                queues.stream().mapToLong(queue -> queue.max() - queue.min()).sum();
         report.topics().add(new TopicCounts(name, queues.size(), stored, target.copied(), missing()));
         if (target.retained() < stored - missing()) {
             notices.accept(name + " retains " + target.retained() + " of the " + (stored - missing())
@@ -193,7 +196,9 @@ final class TopicCopy {
             isAhead |= cursor.queue() < offsetsHere.size()
                     && Math.min(offsetsHere.get(cursor.queue()), cursor.appendedFrom()) > offset;
         }
-        report.groups().add(new GroupCounts(group, name, backlog, here.map(CopiedGroup::backlog).orElse(0L)));
+        report.groups()
+                .add(new GroupCounts(
+                        group, name, backlog, here.map(CopiedGroup::backlog).orElse(0L)));
         String subject = "group " + group + " of " + name;
         if (!hasCurrentOffsets(group) && !options.isDryRun()) report.waiting().add("the latest offsets of " + subject);
         if (repeated > 0) {
