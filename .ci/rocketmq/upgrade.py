@@ -44,6 +44,8 @@ def await_traffic(loads: list, rounds: int, step: str) -> None:
 def main(old: Path) -> None:
     with workspace(build):
         cluster = Cluster(home=old)
+        # On a slow machine, the pending retries would otherwise be dead-lettered before the upgrade is over.
+        cluster.brokers[0].administer("destination", "set", "topic://>", "redelivery.maxDeliveries", "1000")
         loads = [Load(version, ";".join(broker.address for broker in cluster.brokers)) for version in VERSIONS]
         await_traffic(loads, 50, "on the old release")
         Path("upgrading").touch()

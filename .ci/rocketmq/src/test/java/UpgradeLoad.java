@@ -128,6 +128,7 @@ public final class UpgradeLoad {
 
     private void startPush(String member) throws MQClientException {
         DefaultMQPushConsumer consumer = consumer("push", member);
+        consumer.setMaxReconsumeTimes(1_000);
         consumer.registerMessageListener(
                 (MessageListenerConcurrently) (messages, context) -> push(member, messages.get(0), context));
         consumer.start();

@@ -301,7 +301,8 @@ abstract class Fixture extends Expectations implements AutoCloseable {
     }
 
     static void commit(DefaultMQPullConsumer consumer, MessageQueue queue, long offset) throws Exception {
-        consumer.getDefaultMQPullConsumerImpl().updateConsumeOffsetToBroker(queue, offset, false);
+        // The request has a fixed timeout of 5 s.
+        eventually(() -> consumer.getDefaultMQPullConsumerImpl().updateConsumeOffsetToBroker(queue, offset, false));
     }
 
     /** Returns a whole second that lies strictly between the messages sent before and after this call. */

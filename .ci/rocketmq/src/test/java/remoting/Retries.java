@@ -2,6 +2,7 @@ package remoting;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +28,16 @@ final class Retries extends Fixture {
 
     private static boolean isRetry(MessageExt message) {
         return message.getReconsumeTimes() > 0;
+    }
+
+    /** The only queue of a retry or dead-letter topic that has messages. On shards, each has a read queue of its own. */
+    private static MessageQueue groupQueue(String name) throws Exception {
+        List<MessageQueue> used = new ArrayList<>();
+        for (MessageQueue queue : readQueues(name)) {
+            if (PRODUCER.maxOffset(queue) > 0) used.add(queue);
+        }
+        expect(1, used.size());
+        return used.get(0);
     }
 
     private void expectDelays(int level, int... seconds) throws Exception {
@@ -101,11 +112,11 @@ final class Retries extends Fixture {
         expect(List.of(id, topic), List.of(got.getMsgId(), got.getTopic()));
         expect(List.of("tag", "key", 7), List.of(got.getTags(), got.getKeys(), got.getFlag()));
         expect("5", got.getUserProperty("amount"));
-        expect(List.of(0, 1L), List.of(got.getQueueId(), got.getQueueOffset()));
+        expect(List.of(groupQueue(retryTopic).getQueueId(), 1L), List.of(got.getQueueId(), got.getQueueOffset()));
         expect(true, got.getProperty("ORIGIN_MESSAGE_ID") != null);
         expect(stored(queue, 1).get(0).getBornTimestamp(), got.getBornTimestamp());
-        expect(1, readQueues(retryTopic).size());
-        List<MessageExt> copies = stored(readQueues(retryTopic).get(0), 2);
+        expect(1, PRODUCER.fetchPublishMessageQueues(retryTopic).size());
+        List<MessageExt> copies = stored(groupQueue(retryTopic), 2);
         expect(List.of(1, 2), copies.stream().map(MessageExt::getReconsumeTimes).toList());
     }
 
@@ -163,7 +174,8 @@ final class Retries extends Fixture {
     void producerSendsToARetryTopic() throws Exception {
         createQueue();
         Member member = member().start().awaitQueues(1);
-        send(readQueues(retryTopic).get(0), new Message(retryTopic, "again".getBytes(UTF_8)));
+        MessageQueue retries = readQueues(retryTopic).get(0);
+        PRODUCER.send(new Message(retryTopic, "again".getBytes(UTF_8)), retries);
         member.expectExactly(List.of("again"));
     }
 
@@ -176,8 +188,6 @@ final class Retries extends Fixture {
         member(group + "-support", deadLetterTopic).start().expectExactly(sent).stop();
         member(group + "-audit", deadLetterTopic).start().expectExactly(sent);
         member(group + "-support", deadLetterTopic).start().expectExactly(fill(queues, 3, 4));
-        expectInAnyOrder(
-                numbered(queues, 0, 4),
-                bodies(stored(readQueues(deadLetterTopic).get(0), 8)));
+        expectInAnyOrder(numbered(queues, 0, 4), bodies(stored(groupQueue(deadLetterTopic), 8)));
     }
 }
