@@ -61,16 +61,16 @@ public final class EmulatedConsumers {
             RocketMqSettings settings,
             DeliveryEncoder encoder,
             Executor beforeFlush,
-            OrderlyClients orderly,
+            EmulationState shared,
             Supplier<Heartbeat> heartbeat) {
         this.connection = connection;
         this.session = session;
         this.settings = settings;
         this.encoder = encoder;
         this.beforeFlush = beforeFlush;
-        this.orderly = orderly;
+        this.orderly = shared.orderly;
         this.heartbeat = heartbeat;
-        this.retries = new Retries(session);
+        this.retries = new Retries(session, shared.uncommitted);
     }
 
     public Retries retries() {

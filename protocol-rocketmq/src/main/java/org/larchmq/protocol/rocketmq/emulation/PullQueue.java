@@ -72,7 +72,7 @@ final class PullQueue {
         if (offset <= committedOffset || offset > nextOffset) return;
         committedOffset = offset;
         while (!uncommitted.isEmpty() && uncommitted.getFirst().offset < offset)
-            retries.forget(uncommitted.removeFirst().message).acknowledge();
+            retries.committed(uncommitted.removeFirst().message);
     }
 
     /** Answers a pull for messages that are already acknowledged. */

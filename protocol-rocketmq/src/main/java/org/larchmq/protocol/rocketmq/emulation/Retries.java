@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
@@ -24,14 +25,24 @@ public final class Retries {
     private static final OnReturn DEAD_LETTER = new OnReturn(OnReturn.AS_SET, "rejected by the consumer", "");
     private static final String CAUSE = "the listener failed";
 
-    record Delivered(long token, String group, String uniqueKey, EdgeDelivery delivery) {}
+    private record Report(long delayLevel, long maxRetries) {}
+
+    /** @param foreignReport a failure that the client has reported on another connection */
+    record Delivered(
+            long token, String group, String uniqueKey, EdgeDelivery delivery, AtomicReference<Report> foreignReport) {
+        Delivered(long token, String group, String uniqueKey, EdgeDelivery delivery) {
+            this(token, group, uniqueKey, delivery, new AtomicReference<>());
+        }
+    }
 
     private final EdgeSession session;
     private final Map<Long, Delivered> uncommitted = new LinkedHashMap<>(2);
+    private final Map<Long, Delivered> ofAllSessions;
     private final long firstToken = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
     private long nextToken = firstToken;
 
-    Retries(EdgeSession session) {
+    Retries(EdgeSession session, Map<Long, Delivered> ofAllSessions) {
+        this.ofAllSessions = ofAllSessions;
         this.session = session;
     }
 
@@ -41,29 +52,45 @@ public final class Retries {
 
     void remember(Delivered message) {
         uncommitted.put(message.token, message);
+        ofAllSessions.put(message.token, message);
     }
 
     EdgeDelivery forget(Delivered message) {
         uncommitted.remove(message.token);
+        ofAllSessions.remove(message.token);
         return message.delivery;
     }
 
-    /** A token of an earlier session succeeds: its message was requeued when that session ended. */
+    void committed(Delivered message) {
+        EdgeDelivery delivery = forget(message);
+        Report report = message.foreignReport.get();
+        if (report == null) delivery.acknowledge();
+        else fail(delivery, report);
+    }
+
+    /**
+     * A client with several name servers can have a connection through each, and report a failure on another one than it commits
+     * on. That commit then fails the message. A token of an ended session succeeds too, since its message was requeued.
+     */
     public void sentBack(Json fields, Consumer<Answer> done) {
         long token = fields.number("offset", -1);
-        Delivered failed = uncommitted.get(token);
-        if (failed != null) {
-            long level = fields.number("delayLevel", 0);
-            long maxRetries = fields.number("maxReconsumeTimes", -1);
-            if (level < 0 || (maxRetries >= 0 && failed.delivery.deliveryCount() > maxRetries))
-                failed.delivery.fail(DEAD_LETTER);
-            else
-                failed.delivery.fail(new OnReturn(
-                        level == 0 ? OnReturn.AS_SET : SystemProperties.delayOfLevelMillis(level), "", CAUSE));
-        } else if (token >= firstToken && token < nextToken) {
-            throw notHeld();
-        }
+        var report = new Report(fields.number("delayLevel", 0), fields.number("maxReconsumeTimes", -1));
+        Delivered own = uncommitted.get(token);
+        Delivered foreign = ofAllSessions.get(token);
+        if (own != null) fail(own.delivery, report);
+        else if (token >= firstToken && token < nextToken) throw notHeld();
+        else if (foreign != null && foreign.group.equals(fields.text("group"))) foreign.foreignReport.set(report);
         session.sync(done);
+    }
+
+    private static void fail(EdgeDelivery delivery, Report report) {
+        long level = report.delayLevel;
+        if (level < 0 || (report.maxRetries >= 0 && delivery.deliveryCount() > report.maxRetries)) {
+            delivery.fail(DEAD_LETTER);
+        } else {
+            long delayMillis = level == 0 ? OnReturn.AS_SET : SystemProperties.delayOfLevelMillis(level);
+            delivery.fail(new OnReturn(delayMillis, "", CAUSE));
+        }
     }
 
     /**

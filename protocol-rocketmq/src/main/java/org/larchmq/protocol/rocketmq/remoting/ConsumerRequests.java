@@ -22,8 +22,8 @@ import org.larchmq.protocol.rocketmq.client.Pull;
 import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.emulation.DeliveryEncoder;
 import org.larchmq.protocol.rocketmq.emulation.EmulatedConsumers;
+import org.larchmq.protocol.rocketmq.emulation.EmulationState;
 import org.larchmq.protocol.rocketmq.emulation.Handover;
-import org.larchmq.protocol.rocketmq.emulation.OrderlyClients;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.protocol.rocketmq.message.SystemProperties;
 import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
@@ -54,7 +54,7 @@ final class ConsumerRequests {
             RocketMqSettings settings,
             CommandWriter out,
             Executor beforeFlush,
-            OrderlyClients orderly) {
+            EmulationState emulation) {
         this.connection = connection;
         this.session = session;
         this.out = out;
@@ -66,7 +66,7 @@ final class ConsumerRequests {
                 reconsumeTimes,
                 connection.route().dialled());
         this.emulated =
-                new EmulatedConsumers(connection, session, settings, encoder, beforeFlush, orderly, () -> heartbeat);
+                new EmulatedConsumers(connection, session, settings, encoder, beforeFlush, emulation, () -> heartbeat);
         this.handover = new Handover(connection, emulated, () -> register(new Countdown(() -> {})));
         this.offsets = new OffsetQueries(session);
         this.pops = new PopRequests(connection, session.caller(), settings, beforeFlush);

@@ -17,7 +17,7 @@ import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.client.Heartbeat;
 import org.larchmq.protocol.rocketmq.client.RequestAuthenticator;
 import org.larchmq.protocol.rocketmq.client.Topics;
-import org.larchmq.protocol.rocketmq.emulation.OrderlyClients;
+import org.larchmq.protocol.rocketmq.emulation.EmulationState;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
 import org.larchmq.protocol.session.EdgeSession;
@@ -30,16 +30,16 @@ final class RemotingHandler implements ProtocolHandler {
 
     private final EdgeConnection connection;
     private final RocketMqSettings settings;
-    private final OrderlyClients orderly;
+    private final EmulationState emulation;
     private final AdminServices admin;
     private final CommandWriter out;
     private final RequestAuthenticator authenticator;
     private final Map<String, UserSession> sessions = new HashMap<>(2);
     private final ArrayDeque<Runnable> beforeFlush = new ArrayDeque<>(0);
 
-    RemotingHandler(EdgeConnection connection, RocketMqSettings settings, OrderlyClients orderly, AdminServices admin) {
+    RemotingHandler(EdgeConnection connection, RocketMqSettings settings, EmulationState emulation, AdminServices admin) {
         this.admin = admin;
-        this.orderly = orderly;
+        this.emulation = emulation;
         this.connection = connection;
         this.settings = settings;
         this.out = new CommandWriter(connection);
@@ -93,7 +93,7 @@ final class RemotingHandler implements ProtocolHandler {
                     new AdminRequests(connection, session, caller, settings, out, admin),
                     new RetryRequests(session),
                     new ProducerRequests(connection, session, settings, out),
-                    new ConsumerRequests(connection, session, settings, out, beforeFlush::add, orderly));
+                    new ConsumerRequests(connection, session, settings, out, beforeFlush::add, emulation));
         });
     }
 

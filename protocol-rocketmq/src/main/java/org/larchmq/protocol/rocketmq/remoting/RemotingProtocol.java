@@ -9,13 +9,13 @@ import org.larchmq.protocol.connection.ProtocolHandler;
 import org.larchmq.protocol.edge.ProtocolDetector;
 import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.protocol.rocketmq.admin.BrokerAdministration;
-import org.larchmq.protocol.rocketmq.emulation.OrderlyClients;
+import org.larchmq.protocol.rocketmq.emulation.EmulationState;
 
 /** Registers RocketMQ's remoting protocol with a broker. */
 @NullMarked
 public final class RemotingProtocol implements ClientProtocol {
     private final RocketMqSettings settings;
-    private final OrderlyClients orderly = new OrderlyClients();
+    private final EmulationState emulation = new EmulationState();
     private final AdminServices admin = new AdminServices();
 
     public RemotingProtocol(RocketMqSettings settings) {
@@ -39,6 +39,6 @@ public final class RemotingProtocol implements ClientProtocol {
 
     @Override
     public ProtocolHandler connect(EdgeConnection connection) {
-        return new RemotingHandler(connection, settings, orderly, admin);
+        return new RemotingHandler(connection, settings, emulation, admin);
     }
 }

@@ -175,6 +175,16 @@ class EmulatedConsumerTest {
     }
 
     @Test
+    void messageSentBackOnAnotherConnectionSurvivesItsCommit() throws IOException {
+        send("a");
+        assertThat(remoting().sendBack(client.pull(0))).isZero();
+        client.commit(1);
+        var retry = client.pull(1);
+        assertThat(retry.body()).isEqualTo("a");
+        assertThat(retry.reconsumeTimes()).isEqualTo(1);
+    }
+
+    @Test
     void committedMessageCannotBeSentBack() {
         send("a");
         var received = client.pull(0);

@@ -223,7 +223,7 @@ public final class RawRemotingClient {
     }
 
     int sendBack(Received message) {
-        return call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, Map.of("offset", message.token))
+        return call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, Map.of("offset", message.token, "group", "group"))
                 .code();
     }
 }
