@@ -37,7 +37,8 @@ class Load:
 
 def await_traffic(loads: list, rounds: int, step: str) -> None:
     for load, goal in [(load, load.progress()[0] + rounds) for load in loads]:
-        wait_for(f"traffic in {load.log} {step}", lambda: load.progress()[0] >= goal)
+        while (reached := load.progress()[0]) < goal:
+            wait_for(f"traffic in {load.log} {step}", lambda: load.progress()[0] > reached)
     print("Both groups work", step, flush=True)
 
 
