@@ -94,7 +94,8 @@ public final class MqAdminCheck {
     private void resetAbsentGroup() throws Exception {
         expect("resetOffsetByTime -g $group -t $topic -s now", "does not exist");
         expect("updateSubGroup -c DefaultCluster -g $group", "success");
-        expect("setConsumeMode -c DefaultCluster -t $topic -g popping -m POP", "success");
+        if (MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V5"))
+            expect("setConsumeMode -c DefaultCluster -t $topic -g popping -m POP", "success");
         expect("getConsumerConfig -g $group", "groupName ?= $group", "retryMaxTimes ?= 16");
         expect("resetOffsetByTime -g $group -t $topic -s " + middleMillis, "^\\S+ 0 0$", "^\\S+ 1 2$");
         consumer.subscribe(TOPIC, "paid");

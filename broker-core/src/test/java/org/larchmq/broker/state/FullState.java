@@ -59,6 +59,13 @@ final class FullState {
         shard.apply(new SettingEntry.MetadataChanged(1, 2, new TreeMap<>(Map.of("key", new byte[1]))));
         shard.apply(new ClusterChanged(
                 3, FeatureLevel.V2, List.of(new ClusterChanged.Voter(1, "a:5684")), List.of(), "a=1"));
+        int topicId = shard.state.nextId();
+        shard.apply(new TopologyEntry.DestinationCreated(topicId, DestinationKind.TOPIC, "numbered"));
+        shard.apply(new PositionEntry.PositionsStarted(topicId, 0));
+        shard.apply(new RetentionEntry.RetentionStarted(topicId, shard.state.nextId(), 5));
+        shard.apply(new MessageStored().set(topicId, 0, 0, false, null, message));
+        shard.apply(new PositionEntry.QueuesAssigned(topicId, 0, 4, 0, List.of(), ByteBuffer.allocate(1)));
+        shard.apply(new ForwardEntry.DeadLettersPublished(orders.id(), 4, 1));
         return shard;
     }
 
