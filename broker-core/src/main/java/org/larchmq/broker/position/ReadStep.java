@@ -71,12 +71,14 @@ final class ReadStep implements PendingRequest.Step {
         Subscription group = view.group();
         if (group != null && view.isReset()) {
             long target = view.firstUnsettled(group);
+            // a push consumer that was waiting at the target must still drop the messages that it has buffered
+            boolean follows = read.offset() == target && !(hasWaited && read.skipsSettled());
             // an application that pulls for itself may ignore the redirection, so it is told only once
-            if (read.offset() == target || !read.skipsSettled()) {
+            if (follows || !read.skipsSettled()) {
                 services.shard.journal().append(view.positions().queuesOf(group).withReset(view.queue(), false));
                 services.shard.cycle().schedule();
             }
-            if (read.offset() != target) return empty(view, Status.RESET, target);
+            if (!follows) return empty(view, Status.RESET, target);
             from = target;
         }
         if (!view.hasHad(from)) return empty(view, Status.UNKNOWN_OFFSET, Math.max(view.min(), view.groupOffset()));

@@ -143,6 +143,18 @@ class PositionsTest extends PositionedOrders {
     }
 
     @Test
+    void skippingTheBacklogRedirectsAConsumerThatHasPulledAllOfIt() {
+        open(GROUP);
+        send(3, in(0));
+        List<Answer> answers = await(reading(GROUP, 0, 3, "", 10_000));
+        commit(0, 3, RESET);
+        pass(1_000);
+
+        assertRedirected((Batch) answers.get(0), Status.RESET, 3);
+        assertThat(read(GROUP, 0, 3).status()).isEqualTo(Status.READ);
+    }
+
+    @Test
     void trimmedMessagesRemainOnlyForTheGroupThatHasNotConsumedThem() {
         set("retention.time", "10s");
         open(GROUP);

@@ -45,7 +45,7 @@ final class GroupOffsets {
     private final String topic;
     private final String subscription;
     private final ArrayDeque<Runnable> awaitingOpen = new ArrayDeque<>(0);
-    /** By queue: the group's offset when the consumer last learned it. */
+    /** By queue: the group's offset when the consumer last learned it, or where it has pulled since. */
     private final Map<Integer, Long> resumedAt = new HashMap<>(0);
 
     private Opened opened = Opened.NOTHING;
@@ -86,6 +86,11 @@ final class GroupOffsets {
             if (queueCount() != queues.ranges().size()) {
                 committed = new long[queues.ranges().size()];
                 Arrays.fill(committed, PositionRequest.NONE);
+            }
+            // after a reconnect, a consumer pulls on without asking for its offsets
+            for (int queue = 0; withGroup && queue < queueCount(); queue++) {
+                PositionAnswer.Range range = queues.ranges().get(queue);
+                if (!range.equals(PositionAnswer.Range.UNKNOWN)) resumedAt.putIfAbsent(queue, range.groupOffset());
             }
             isRetained = queues.isRetained();
             openFailure = null;
@@ -129,7 +134,9 @@ final class GroupOffsets {
     /** Whether a pull continues from the group's offset. One from a consumer's own offset store also gets settled messages. */
     boolean followsGroup(Pull pull) {
         Long from = resumedAt.get(pull.queueId());
-        return from != null && pull.offset() >= from;
+        if (from == null || pull.offset() < from) return false;
+        resumeAt(pull.queueId(), pull.offset());
+        return true;
     }
 
     void markRead(int queueId) {
@@ -145,7 +152,7 @@ final class GroupOffsets {
         ask(new PositionRequest.Describe(topic, subscription, queueId), answer -> {
             try {
                 PositionAnswer.Range range = OffsetQueries.rangeOf(topic, answer, queueId);
-                if (range.groupOffset() >= 0) resumeAt(queueId, range.groupOffset());
+                resumeAt(queueId, range.groupOffset());
                 long offset = range.groupOffset() >= 0 ? range.groupOffset() : start(range, queueId, fallback);
                 if (offset >= 0) response.succeedWithOffset(offset);
                 else response.send(ResponseCode.QUERY_NOT_FOUND, "the group has no offset here", Map.of(), List.of());

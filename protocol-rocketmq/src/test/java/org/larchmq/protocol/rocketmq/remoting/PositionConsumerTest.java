@@ -68,6 +68,18 @@ class PositionConsumerTest extends RocketBroker {
     }
 
     @Test
+    void runningPushConsumerGetsNothingThatItsNewGroupSettlesMeanwhile() throws IOException {
+        RawRemotingClient push = remoting().subscribe("*");
+        send("a", "b", "c");
+        assertThat(push.pull(0).body()).isEqualTo("a");
+
+        remoting().subscribe("*").commit(2);
+
+        assertThat(push.pull(1).body()).isEqualTo("c");
+        assertThat(push.pull(0).body()).as("when it goes back by itself").isEqualTo("a");
+    }
+
+    @Test
     void queueReportsItsEndsAndTimes() throws IOException {
         RawRemotingClient client = remoting();
         assertThat(client.offset(RequestCode.GET_MAX_OFFSET, Map.of())).isZero();
