@@ -43,6 +43,7 @@ public final class SubscriptionSweep {
 
     /** Returns null if the subscription takes every message. Those scheduled before it was created are not for it. */
     static @Nullable SubscriptionSweep ifNeeded(Subscription subscription, HandOver handOver, Dispatcher dispatcher) {
+        if (subscription.isGroup()) return null; // its next consumer may have a wider filter
         Destination topic = subscription.destination();
         int delayed = topic.isPattern() ? dispatcher.state().schedule().size() : topic.delayedMessages();
         boolean isNeeded = topic.isTopic() && (handOver.filter() != null || delayed > 0);

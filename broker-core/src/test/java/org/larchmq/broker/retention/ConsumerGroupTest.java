@@ -95,6 +95,15 @@ class ConsumerGroupTest extends RetainedOrders {
     }
 
     @Test
+    void widerFilterGetsWhatWasSentWhileTheGroupWasAway() {
+        join("group", RED, PLENTY).disconnect();
+        send(message().tag("blue"), message().tag("red"));
+        pass(20_000);
+
+        assertGot(join("group", "", PLENTY), 1, 2);
+    }
+
+    @Test
     void orderedConsumersNeverShareAnImplicitGroup() {
         send(3, message());
         Worker first = join("group", GroupStart.AUTO, "", Handling.ORDERED, 1);
