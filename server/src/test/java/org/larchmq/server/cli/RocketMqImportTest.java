@@ -64,6 +64,7 @@ class RocketMqImportTest {
         String large = "x".repeat(600_000);
         source.store("orders", 1, NOW, large, Map.of());
         source.commit("billing", "orders", "{0:1698,1:0,2:77}");
+        source.commit("screens@broadcast", "orders", "{0:1698}");
         assertThat(migrate(ExitCodes.OK, "--dry-run")).contains("Would import 701 messages", "retention.time=14d");
         assertThat(broker.larchmq("destination", "show", "topic://orders").exitCode())
                 .isEqualTo(ExitCodes.NOT_FOUND);

@@ -62,8 +62,9 @@ public final class SourceBroker implements Closeable {
         Json offsets = table("list its offsets", GET_ALL_OFFSETS).object("offsetTable");
         offsetsByTopicAndGroup.clear();
         for (String key : offsets.fields().keySet()) {
-            String[] topicAndGroup = key.split("@", 2);
-            if (topicAndGroup.length < 2 || topicAndGroup[1].equals(TOOLS_GROUP)) continue;
+            // a key that ends in @broadcast only notes where broadcasting consumers have pulled
+            String[] topicAndGroup = key.split("@", -1);
+            if (topicAndGroup.length != 2 || topicAndGroup[1].equals(TOOLS_GROUP)) continue;
             offsetsByTopicAndGroup
                     .computeIfAbsent(topicAndGroup[0], topic -> new HashMap<>())
                     .put(topicAndGroup[1], offsets.object(key));
