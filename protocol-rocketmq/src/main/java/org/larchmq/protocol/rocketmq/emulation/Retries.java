@@ -100,8 +100,14 @@ public final class Retries {
     public void sentCopy(String group, String uniqueKey, boolean isExhausted, Consumer<Answer> done) {
         Optional<Delivered> original = find(group, uniqueKey);
         if (original.isPresent()) original.get().delivery.fail(isExhausted ? DEAD_LETTER : OnReturn.causedBy(CAUSE));
-        else if (!isExhausted) throw notHeld();
+        else if (!isExhausted || isHeldElsewhere(group, uniqueKey)) throw notHeld();
         session.sync(done);
+    }
+
+    /** The client's next commit on that other connection would acknowledge the message. */
+    private boolean isHeldElsewhere(String group, String uniqueKey) {
+        return ofAllSessions.values().stream()
+                .anyMatch(each -> !uncommitted.containsKey(each.token) && each.uniqueKey.equals(uniqueKey) && each.group.equals(group));
     }
 
     private Optional<Delivered> find(String group, String uniqueKey) {
