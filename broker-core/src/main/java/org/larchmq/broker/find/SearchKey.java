@@ -14,6 +14,11 @@ import org.larchmq.message.MessageLayout;
 final class SearchKey {
     private final ByteBuffer text;
     private final long textHash;
+
+    /** RocketMQ clients show their ids without the prefix that the stored id has. */
+    private final ByteBuffer asForeignId;
+
+    private final long foreignIdHash;
     private final ScheduleRequest.@Nullable MessageId id;
 
     /** @throws IllegalArgumentException if no message can have this key */
@@ -24,6 +29,8 @@ final class SearchKey {
                     + MessageKeys.MAX_KEY_BYTES + " bytes");
         }
         this.textHash = MessageKeys.hash(text, 0, text.limit());
+        this.asForeignId = ByteBuffer.wrap(("ID:" + key).getBytes(StandardCharsets.UTF_8));
+        this.foreignIdHash = MessageKeys.hash(asForeignId, 0, asForeignId.limit());
         this.id = parseId(key.strip());
     }
 
@@ -37,13 +44,13 @@ final class SearchKey {
 
     int[] indexHashes(boolean ofTrace) {
         LongStream hashes = id == null
-                ? LongStream.of(textHash)
+                ? LongStream.of(textHash, foreignIdHash)
                 : LongStream.of(textHash, MessageKeys.hashOfId(id.producerId(), id.sequence()));
         return hashes.mapToInt(hash -> EntryKeys.indexHash(hash, ofTrace)).toArray();
     }
 
     boolean hasHash(long hash) {
-        return hash == textHash || (id != null && hash == MessageKeys.hashOfId(id.producerId(), id.sequence()));
+        return hash == textHash || hash == foreignIdHash || (id != null && hash == MessageKeys.hashOfId(id.producerId(), id.sequence()));
     }
 
     /** Any thread. */
@@ -56,8 +63,11 @@ final class SearchKey {
                 .forEachWithOverflow(
                         message,
                         at,
-                        (buffer, from, length) -> found[0] |= length == text.limit()
-                                && buffer.slice(from, length).equals(text));
+                        (buffer, from, length) -> found[0] |= isKey(buffer.slice(from, length)));
         return found[0];
+    }
+
+    private boolean isKey(ByteBuffer candidate) {
+        return candidate.equals(text) || candidate.equals(asForeignId);
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.broker.state;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,22 +10,26 @@ import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
 import org.larchmq.broker.journal.CrossShardEntry;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.PlacementEntry;
+import org.larchmq.broker.journal.PositionEntry;
 import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.journal.SettingEntry.AccessChanged;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
+import org.larchmq.broker.journal.TopologyEntry;
 import org.larchmq.broker.journal.TransactionEntry;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.CrossShardId.Part;
 import org.larchmq.message.CrossShardId.Participant;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 

@@ -147,6 +147,21 @@ class RocketMqToolsTest {
     }
 
     @Test
+    void aMessageIsFoundByTheIdThatItsProducerShows() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC);
+        call(SEND, "properties", "UNIQ_KEY\0017F000001ABCD\2");
+        assertThat(broker.call("message find", "key", "7F000001ABCD").toString()).contains("topic://" + name);
+    }
+
+    @Test
+    void aDeadLetterTopicCanBeMadeReadableButNotChanged() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC, "topic", "%DLQ%" + name, "perm", 6);
+        assertRefused("always readable", UPDATE_TOPIC, "topic", "%DLQ%" + name, "perm", 2);
+    }
+
+    @Test
     void queriesNeedBrowseAndChangesNeedManage() throws IOException {
         grant("create,send");
         createBacklog(broker, 1);

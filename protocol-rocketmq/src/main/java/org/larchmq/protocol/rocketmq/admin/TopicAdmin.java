@@ -90,6 +90,7 @@ public final class TopicAdmin {
      */
     public String update(Json request) {
         String topic = request.text("topic");
+        if (GroupTopicNames.isGroupTopic(topic)) return keepUnchanged(topic, request);
         Topics.address(topic);
         boolean isStrict = session.may(Permission.MANAGE, topic);
         if (isStrict) checkSupported(topic, request);
@@ -106,6 +107,15 @@ public final class TopicAdmin {
             session.logRefusal("the options of a createTopic call for '" + topic + "' were not applied", e);
             return "its options were not applied: " + e.getMessage();
         }
+    }
+
+    /** Operators of RocketMQ 4 make a dead-letter topic readable before they read it. */
+    private String keepUnchanged(String topic, Json request) {
+        boolean isUnchanged = request.number("writeQueueNums", 1) == 1
+                && request.number("perm", READ_WRITE) == perm(session.layout(topic));
+        if (!isUnchanged) throw unsupported("'" + topic + "' is always readable, and has one queue; leave it as it is");
+        checkSupported(topic, request);
+        return "unchanged";
     }
 
     /** The session refuses when destinations.createOnFirstUse is off, which does not concern an explicit creation. */
