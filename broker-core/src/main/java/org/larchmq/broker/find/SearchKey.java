@@ -50,7 +50,9 @@ final class SearchKey {
     }
 
     boolean hasHash(long hash) {
-        return hash == textHash || hash == foreignIdHash || (id != null && hash == MessageKeys.hashOfId(id.producerId(), id.sequence()));
+        return hash == textHash
+                || hash == foreignIdHash
+                || (id != null && hash == MessageKeys.hashOfId(id.producerId(), id.sequence()));
     }
 
     /** Any thread. */
@@ -61,9 +63,7 @@ final class SearchKey {
         boolean[] found = {false};
         new MessageKeys()
                 .forEachWithOverflow(
-                        message,
-                        at,
-                        (buffer, from, length) -> found[0] |= isKey(buffer.slice(from, length)));
+                        message, at, (buffer, from, length) -> found[0] |= isKey(buffer.slice(from, length)));
         return found[0];
     }
 

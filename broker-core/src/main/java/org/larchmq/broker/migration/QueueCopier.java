@@ -108,7 +108,7 @@ public final class QueueCopier {
         }
         Destination topic = state.find(true, name);
         if (topic == null || !records.cursors(name).isEmpty() || startsAtZero(topic)) return "";
-        return "the topic already has messages or offsets here; stop its clients and run 'larchmq destination delete topic://"
+        return "the topic already has messages or offsets here; stop its clients, delete its subscriptions and run 'larchmq destination delete topic://"
                 + name + "', or leave it out";
     }
 

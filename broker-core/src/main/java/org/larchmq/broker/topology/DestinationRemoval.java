@@ -64,7 +64,11 @@ public final class DestinationRemoval {
             if (dispatcher.branchKeys().holdsUnloggedOf(subscription)) {
                 throw inUse(destination, TopicSubscriptions.HELD_BY_A_BRANCH);
             }
-            if (destination.isTopic()) throw inUse(destination, "delete its subscriptions first");
+            if (destination.isTopic()) {
+                throw inUse(
+                        destination,
+                        "delete its subscriptions first; see 'larchmq subscription list', and use 'larchmq subscription delete'");
+            }
         }
         if (state.openTransactions().haveMessagesFor(destination.id())) {
             throw inUse(destination, "an open transaction has sent to it; commit or roll it back first");

@@ -80,7 +80,7 @@ final class ReplayOperations {
             throw AdminError.BAD_REQUEST.because(
                     "'" + text + "' is not a position to seek to",
                     "give 'beginning', a time such as 2030-01-31T08:00:00Z, or a JMSMessageID such as ID:1f3a9c-42."
- + " For a message of an AMQP or RocketMQ client, give the id that 'larchmq message find' shows");
+                            + " For a message of an AMQP or RocketMQ client, give the id that 'larchmq message find' shows");
         }
     }
 

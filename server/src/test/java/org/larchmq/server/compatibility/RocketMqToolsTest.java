@@ -151,7 +151,8 @@ class RocketMqToolsTest {
         grant("all");
         call(UPDATE_TOPIC);
         call(SEND, "properties", "UNIQ_KEY\0017F000001ABCD\2");
-        assertThat(broker.call("message find", "key", "7F000001ABCD").toString()).contains("topic://" + name);
+        assertThat(broker.call("message find", "key", "7F000001ABCD").toString())
+                .contains("topic://" + name);
     }
 
     @Test

@@ -69,9 +69,12 @@ public record Heartbeat(String clientId, List<String> producerGroups, Map<String
     public static Heartbeat decode(Json body) {
         Map<String, Group> consumers = new HashMap<>();
         for (Json consumer : body.objects("consumerDataSet")) {
-            consumers.put(
-                    Topics.checkName(consumer.text("groupName")),
-                    Group.decode(consumer.text("consumeType"), consumer, consumer.objects("subscriptionDataSet")));
+            String name = Topics.checkName(consumer.text("groupName"));
+            Group group = Group.decode(consumer.text("consumeType"), consumer, consumer.objects("subscriptionDataSet"));
+            // a client whose queues the broker assigns adds RocketMQ's topic for POP retries, which does not exist here
+            for (String topic : List.copyOf(group.subscriptions.keySet()))
+                group.subscriptions.remove(Topics.RETRY + name + "_" + topic);
+            consumers.put(name, group);
         }
         List<String> producers = body.objects("producerDataSet").stream()
                 .map(producer -> producer.text("groupName"))

@@ -107,7 +107,9 @@ public final class Retries {
     /** The client's next commit on that other connection would acknowledge the message. */
     private boolean isHeldElsewhere(String group, String uniqueKey) {
         return ofAllSessions.values().stream()
-                .anyMatch(each -> !uncommitted.containsKey(each.token) && each.uniqueKey.equals(uniqueKey) && each.group.equals(group));
+                .anyMatch(each -> !uncommitted.containsKey(each.token)
+                        && each.uniqueKey.equals(uniqueKey)
+                        && each.group.equals(group));
     }
 
     private Optional<Delivered> find(String group, String uniqueKey) {

@@ -37,7 +37,8 @@ final class RemotingHandler implements ProtocolHandler {
     private final Map<String, UserSession> sessions = new HashMap<>(2);
     private final ArrayDeque<Runnable> beforeFlush = new ArrayDeque<>(0);
 
-    RemotingHandler(EdgeConnection connection, RocketMqSettings settings, EmulationState emulation, AdminServices admin) {
+    RemotingHandler(
+            EdgeConnection connection, RocketMqSettings settings, EmulationState emulation, AdminServices admin) {
         this.admin = admin;
         this.emulation = emulation;
         this.connection = connection;

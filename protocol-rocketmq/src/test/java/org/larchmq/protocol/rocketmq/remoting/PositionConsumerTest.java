@@ -150,6 +150,16 @@ class PositionConsumerTest extends RocketBroker {
     }
 
     @Test
+    void subscriptionToPopRetriesCreatesNoGroup() throws IOException {
+        String retries = "%RETRY%group_" + topic;
+        var both = List.of(Map.of("topic", topic), Map.of("topic", retries));
+        remoting().subscribe(Map.of("subscriptionDataSet", both), Map.of());
+
+        assertThatThrownBy(() -> jms().unsubscribe("group@" + retries))
+                .isInstanceOf(InvalidDestinationRuntimeException.class);
+    }
+
+    @Test
     void membersLearnOfEachOtherAndKeepTheirGroupInUse() throws IOException {
         RawRemotingClient first = remoting().named("first").subscribe("*");
         RawRemotingClient second = remoting().named("second").subscribe("*");
