@@ -61,6 +61,7 @@ public final class MqAdminCheck {
 
     /** Queue 1 gets four messages, and queue 0 none. */
     private void createTopic() throws Exception {
+        await("clusterList", "^DefaultCluster"); // RocketMQ registers with its name server after it has started
         expect("updateTopic -c DefaultCluster -t $topic -r 2 -w 2", "success");
         await("topicRoute -t $topic", "\"writeQueueNums\":2");
         expect("topicList", "^$topic$");
