@@ -52,6 +52,7 @@ import org.larchmq.routing.SlotTable;
 
 /** Receipt handles on other connections than the one that has received the message. */
 @Timeout(120)
+@Tag("slow")
 class ReceiptHandlesTest {
     private static final long OK = 20_000, STALE = 40_013, HOUR = 3_600_000;
     private static final Map<String, AccessKey> KEYS =
@@ -260,7 +261,6 @@ class ReceiptHandlesTest {
     }
 
     @Test
-    @Tag("slow")
     void handleWorksThroughFollowersUntilTheLeaderChanges() throws IOException {
         Broker leader = cluster.addShard("c", 3).leader("c");
         List<Broker> followers =
