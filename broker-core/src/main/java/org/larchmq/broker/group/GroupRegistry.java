@@ -25,10 +25,17 @@ import org.slf4j.LoggerFactory;
 public final class GroupRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRegistry.class);
 
+    /** Each watcher's answer lists every member, so a large group is notified in steps, with a pause for other work. */
+    private static final int MEMBERS_LISTED_PER_STEP = 50_000;
+
+    private static final long PAUSE_MILLIS = 100;
+
     /** It exists while it has a member or a watcher. */
     private static final class Group {
         final Map<SessionGroups, GroupMember> members = new LinkedHashMap<>(2);
         final Set<SessionGroups> watchers = new LinkedHashSet<>(2);
+        final Set<SessionGroups> toNotify = new LinkedHashSet<>(2);
+        int membersListed;
         long revision;
         boolean isMismatchLogged;
 
@@ -105,7 +112,9 @@ public final class GroupRegistry {
     private static void logMismatch(String name, Group group, GroupMember member) {
         if (group.isMismatchLogged || !member.dividesQueues()) return;
         group.isMismatchLogged = group.members.values().stream()
-                .anyMatch(other -> other.dividesQueues() && !haveSameFilters(member, other));
+                .filter(GroupMember::dividesQueues)
+                .limit(2) // all others agree so far, and one of the two may be the member itself
+                .anyMatch(other -> !haveSameFilters(member, other));
         if (group.isMismatchLogged)
             LOG.warn(
                     "LMQ245 The members of the consumer group '{}' subscribe to different topics or filters. Each reads only"
@@ -113,14 +122,18 @@ public final class GroupRegistry {
                     name);
     }
 
-    void watch(String name, SessionGroups session) {
-        open(name).watchers.add(session);
+    void watch(String name, SessionGroups session, long knownRevision) {
+        Group group = open(name);
+        group.watchers.add(session);
+        if (group.revision != knownRevision) group.toNotify.add(session);
+        notifyWatchers(name, group);
     }
 
     void leave(String name, SessionGroups session) {
         Group group = groups.get(name);
         if (group == null) return;
         group.watchers.remove(session);
+        group.toNotify.remove(session);
         if (group.members.remove(session) != null) changed(name);
         if (group.members.isEmpty() && group.watchers.isEmpty()) groups.remove(name);
     }
@@ -129,6 +142,21 @@ public final class GroupRegistry {
         Group group = groups.get(name);
         if (group == null) return;
         group.revision = ++lastRevision;
-        for (SessionGroups watcher : List.copyOf(group.watchers)) watcher.answerWatch(name);
+        group.toNotify.addAll(group.watchers);
+        notifyWatchers(name, group);
+    }
+
+    private void notifyWatchers(String name, Group group) {
+        while (group.membersListed < MEMBERS_LISTED_PER_STEP && !group.toNotify.isEmpty()) {
+            SessionGroups watcher = group.toNotify.iterator().next();
+            group.toNotify.remove(watcher);
+            group.membersListed += group.members.size();
+            if (group.membersListed >= MEMBERS_LISTED_PER_STEP)
+                shard.cycle().runLater(PAUSE_MILLIS, () -> {
+                    group.membersListed = 0;
+                    notifyWatchers(name, group);
+                });
+            watcher.answerWatch(name);
+        }
     }
 }

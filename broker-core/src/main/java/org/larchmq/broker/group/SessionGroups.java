@@ -146,8 +146,7 @@ public final class SessionGroups {
     private void watch(int requestId, GroupRequest.Watch watch) {
         answerWatch(watch.group());
         participate(watch.group()).watchRequestId = requestId;
-        registry.watch(watch.group(), this);
-        if (registry.revision(watch.group()) != watch.revision()) answerWatch(watch.group());
+        registry.watch(watch.group(), this, watch.revision());
     }
 
     void answerWatch(String group) {

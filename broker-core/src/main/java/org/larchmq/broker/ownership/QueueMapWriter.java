@@ -16,7 +16,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.routing.Routes;
 
-/** Records the {@link QueueMap}s on main, and keeps them in step with the rules, the shards and the settings. */
+/** Records the {@link QueueMap}s on main, and keeps them in sync with the rules, the shards and the settings. */
 @NullMarked
 public final class QueueMapWriter {
     private static final long RETRY_MILLIS = 1_000;

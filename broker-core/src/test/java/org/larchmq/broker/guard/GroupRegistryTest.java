@@ -116,6 +116,27 @@ class GroupRegistryTest extends GuardFixture {
     }
 
     @Test
+    void largeGroupIsToldInStepsAndEveryMemberLearnsTheLastChange() {
+        int size = 600;
+        var sizesSeen = new int[size];
+        List<SimulatedClient> clients =
+                Stream.generate(() -> broker.connectAs("")).limit(size).toList();
+        clients.forEach(client -> join(client, "t"));
+        var watch = new GroupRequest.Watch("g", members(clients.get(0)).revision());
+        IntStream.range(0, size).forEach(i -> {
+            int requestId = clients.get(i)
+                    .request(reply -> sizesSeen[i] =
+                            ((GroupAnswer.Members) reply.answer()).members().size());
+            clients.get(i).session().groups(requestId, watch);
+        });
+
+        join(broker.connectAs(""), "t");
+        assertThat(IntStream.of(sizesSeen).filter(seen -> seen > 0).count()).isBetween(1L, size / 4L);
+        for (int step = 0; step < 10; step++) broker.advance(100);
+        assertThat(sizesSeen).containsOnly(size + 1);
+    }
+
+    @Test
     void oneUserCannotTakeAllLocks() {
         List<Integer> queues = IntStream.range(0, 3_000).boxed().toList();
         var request = new GroupRequest.Lock("g".repeat(400), "a", "t", queues);
