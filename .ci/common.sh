@@ -35,11 +35,13 @@ trap 'eval "$exit_commands"' EXIT
 
 # Runs a command, and records its duration and whether it failed. A file holds the results, so steps may run in the background.
 steps=$(mktemp)
-on_exit 'rm -f "$steps"'
+on_exit 'rm -f "$steps" "$steps".*'
 step() {
-    local began=$SECONDS result=ok
+    local began=$SECONDS result=ok output
+    output=$(mktemp "$steps.XXXXXX")
     echo "==> $*"
-    "$@" || result=FAILED
+    "$@" > >(tee "$output") 2>&1 || result=FAILED
+    [ "$result" = ok ] || mv "$output" "$output.failed"
     printf '%-6s %5d s  %s\n' "$result" $((SECONDS - began)) "$*" >>"$steps"
     [ "$result" = ok ]
 }
@@ -59,6 +61,15 @@ total() {
         awk '{ sum += $1 } END { print sum + 0 }'
 }
 
+# Repeats the end of each failed step's output, and the lines that name a failure, for readers of a truncated log.
+repeat_failures() {
+    local output
+    for output in "$steps".*.failed; do
+        [ -e "$output" ] || continue
+        { tail -n 12 "$output"; grep -E 'FAILED|<<< (FAILURE|ERROR)|AssertionError' "$output" | tail -n 6; } | cut -c 1-240
+    done
+}
+
 # Prints the steps and the test counts. Succeeds only when tests ran and nothing failed or was skipped: on Linux, a test
 # skips itself only if .ci/setup.d has not provided what it needs. With --tests-optional, no test has to have run.
 summarize() {
@@ -67,6 +78,7 @@ summarize() {
     skipped=$(total skipped)
     passed=$(($(total tests) - failed - skipped))
     cat "$steps"
+    repeat_failures
     echo "$passed passed, $failed failed, $skipped skipped"
     # The conformance run over AMQP skips only the known differences in tck-runner/qpid-jms-exceptions.txt.
     unexpected=$(find . -path '*/target/surefire-reports/TEST-*.xml' ! -name '*-qpid.xml' -exec grep -H '<skipped' {} + || true)
