@@ -56,6 +56,11 @@ public final class Shards extends Fixture {
         List<FutureTask<Integer>> senders = new ArrayList<>();
         for (MessageQueue queue : queues) senders.add(new FutureTask<>(() -> sendInOrder(queue)));
         senders.forEach(sender -> new Thread(sender).start());
+        Member stopped = fromEnd(group + "-stopped").broadcasting(topic + "-stopped");
+        stopped.from(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET).start();
+        for (MessageQueue queue : queues)
+            eventually(() -> expectAtLeast(3, firstDeliveries(stopped.messages(), queue).size()));
+        stopped.stop();
 
         step("spread", id -> id >= QUEUES);
         step("kill_b", id -> id < QUEUES);
@@ -64,11 +69,17 @@ public final class Shards extends Fixture {
         step("drain_main", id -> id >= QUEUES);
 
         isSending = false;
+        Member resumed = fromEnd(group + "-stopped").broadcasting(topic + "-stopped").start();
         for (MessageQueue queue : queues) {
             List<String> sent = numbered(queue, 0, senders.get(queue.getQueueId()).get());
             await(sent, () -> firstDeliveries(ordered, queue));
             eventually(() -> expectInAnyOrder(sent, firstDeliveries(retrying.messages(), queue)));
             eventually(() -> expectInAnyOrder(sent, firstDeliveries(broadcasting.messages(), queue)));
+            eventually(() -> {
+                List<MessageExt> both = new ArrayList<>(stopped.messages());
+                both.addAll(resumed.messages());
+                expectInAnyOrder(sent, firstDeliveries(both, queue));
+            });
         }
         int stored = expectConfirmedPositions();
         System.out.printf(

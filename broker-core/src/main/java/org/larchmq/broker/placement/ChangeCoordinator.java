@@ -154,7 +154,7 @@ final class ChangeCoordinator {
         return ShardReport.abridge(
                 queueMaps.changedBy(ownership.routes().with(rules)),
                 map -> "the topic '" + map.topic() + "' grows to " + map.size() + " RocketMQ read queues; a"
-                        + " broadcasting consumer that is stopped now starts the new ones by its consumeFromWhere");
+                        + " consumer that stores its own offsets must read the new ones from their beginning");
     }
 
     /** Writes rules, together with the definitions of the durable subscriptions that thereby leave main or return to it. */

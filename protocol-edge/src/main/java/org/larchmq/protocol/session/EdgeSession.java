@@ -20,6 +20,7 @@ import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.Login;
+import org.larchmq.broker.session.QueueMap;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.Names;
 import org.larchmq.protocol.edge.ClientIdClaim;
@@ -96,6 +97,11 @@ public final class EdgeSession {
     /** See {@link BrokerDoor#isPopGroup}. */
     public boolean isPopGroup(String topic, String group) {
         return channel.door().isPopGroup(topic, group);
+    }
+
+    /** See {@link BrokerDoor#queueMap}. */
+    public @Nullable QueueMap queueMap(String topic) {
+        return channel.door().queueMap(topic);
     }
 
     public int maxMessageBytes() {

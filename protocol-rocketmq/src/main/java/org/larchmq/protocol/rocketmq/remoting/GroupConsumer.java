@@ -234,7 +234,7 @@ final class GroupConsumer {
     long broadcastStart(String topic, int queueId) {
         TopicReader reader = readers.get(topic);
         if (reader == null || !isBroadcasting() || !pushesFromEnd() || emulated.serves(name, topic)) return -1;
-        return reader.offsets().unreadStart(queueId);
+        return reader.broadcastStart(queueId);
     }
 
     void commit(String topic, int queueId, long offset, Response response) {

@@ -16,6 +16,7 @@ import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.connection.EdgeConnection;
+import org.larchmq.protocol.rocketmq.client.Failures;
 import org.larchmq.protocol.rocketmq.client.Filter;
 import org.larchmq.protocol.rocketmq.client.Pull;
 import org.larchmq.protocol.rocketmq.client.PullReply;
@@ -58,6 +59,7 @@ final class TopicReader {
     private final GroupOffsets offsets;
     private final Runnable offsetMoved;
     private final Map<PullReply, Pull> pending = new HashMap<>();
+    private final BroadcastStarts broadcastStarts = new BroadcastStarts();
     private Filter lastFilter = new Filter(Filter.Type.TAG, "");
     private String lastSelector = "";
     private long filterBytes;
@@ -77,7 +79,20 @@ final class TopicReader {
         return offsets;
     }
 
+    /** See {@link GroupOffsets#unreadStart}. */
+    long broadcastStart(int queueId) {
+        broadcastStarts.askedForEnd(queueId);
+        return offsets.unreadStart(queueId);
+    }
+
     void pull(Pull pull, Filter filter, Mode mode, PullReply reply) {
+        if (mode == Mode.BROADCAST_FROM_END && broadcastStarts.isUnstarted(pull.queueId())) {
+            if (broadcastStarts.isAdded(pull.queueId(), session.queueMap(topic))) {
+                startAtOldest(pull.queueId(), reply);
+                return;
+            }
+            broadcastStarts.started(pull.queueId());
+        }
         if (mode == Mode.PUSH) offsets.advance(pull.queueId(), pull.commitOffset());
         boolean awaitsCommit = mode == Mode.PUSH && Math.max(0, pull.commitOffset()) < pull.offset();
         var read = new PositionRequest.Read(
@@ -96,6 +111,19 @@ final class TopicReader {
             if (answer instanceof PositionAnswer.Batch batch) respond(pull, mode, batch, reply);
             else refuse(requireNonNullElse(offsets.openFailure(), (Answer.Refused) answer), reply);
         });
+    }
+
+    private void startAtOldest(int queueId, PullReply reply) {
+        session.request(
+                (broker, id) -> broker.positions(id, new PositionRequest.Describe(topic, "", queueId)), answer -> {
+                    try {
+                        PositionAnswer.Range range = OffsetQueries.rangeOf(topic, answer, queueId);
+                        broadcastStarts.started(queueId);
+                        reply.pulled(Status.SKIPPED, range.min(), range.min(), range.max(), List.of());
+                    } catch (ProtocolException e) {
+                        refuse(Failures.refusal(e), reply);
+                    }
+                });
     }
 
     private String selectorOf(Filter filter) {

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.protocol.connection.ProtocolPort;
@@ -91,6 +93,22 @@ class ShardedQueuesTest {
         ShardedCluster.await(
                 "the last commit counts",
                 () -> client.offset(RequestCode.QUERY_CONSUMER_OFFSET, Map.of("queueId", 3)) == 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void broadcastingConsumerStartsAddedQueuesAtTheirBeginningOnlyIfItResumes(boolean resumes) throws IOException {
+        RawRemotingClient client = connect("broadcast" + resumes);
+        send(client, "old");
+        placements.set("broadcast" + resumes, SlotTable.By.NAME, "b");
+        assertThat(send(client, "missed")).isEqualTo("11:0");
+        client.subscribe(Map.of("messageModel", 0), Map.of());
+        for (int id = resumes ? 8 : 0; id < 16; id++) client.offset(RequestCode.GET_MAX_OFFSET, Map.of("queueId", id));
+
+        long next = client.tryPull(1, Map.of("queueId", 11)).fields().number("nextBeginOffset", -1);
+        send(client, "new");
+
+        assertThat(client.pull(11, next).body()).isEqualTo(resumes ? "missed" : "new");
     }
 
     @Test
