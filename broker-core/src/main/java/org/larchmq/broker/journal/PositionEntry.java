@@ -43,8 +43,15 @@ public sealed interface PositionEntry extends Entry {
                     "subscriptionId 4, bitmap 8 of the queues without a commit, bitmap 8 of the queues that were reset",
                     GroupQueuesSet::decode)
             .since(FeatureLevel.V3);
-    List<EntryKind> KINDS =
-            List.of(POSITIONS_STARTED, QUEUES_ASSIGNED, POSITIONS_COPIED, GROUP_MOVED, GROUP_QUEUES_SET);
+    EntryKind OFFSETS_RETIRED = new EntryKind(
+                    105,
+                    "OFFSETS_RETIRED",
+                    "floor 8: in all topics that have positions, no further message gets an offset below this one",
+                    in -> new OffsetsRetired(in.getLong()))
+            .since(FeatureLevel.V3);
+
+    List<EntryKind> KINDS = List.of(
+            POSITIONS_STARTED, QUEUES_ASSIGNED, POSITIONS_COPIED, GROUP_MOVED, GROUP_QUEUES_SET, OFFSETS_RETIRED);
 
     /** The queue of a row whose message was gone before it got a position. */
     byte NO_QUEUE = -1;
@@ -59,6 +66,19 @@ public sealed interface PositionEntry extends Entry {
         @Override
         public void encode(ByteWriter out) {
             out.putInt(topicId).putLong(firstOffset);
+        }
+    }
+
+    /** The log was restored, and its lost part may have used the offsets below a floor. */
+    record OffsetsRetired(long floor) implements PositionEntry {
+        @Override
+        public EntryKind kind() {
+            return OFFSETS_RETIRED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putLong(floor);
         }
     }
 

@@ -162,7 +162,7 @@ final class GroupCommits {
         /** Returns false while messages of former consumers are still being requeued or dead-lettered. */
         private boolean rewindSome(PendingRequest request) {
             long lowest = Math.max(target, view.firstUnsettled(view.retention()));
-            long from = Math.max(lowest, rewoundFrom - POSITIONS_PER_STEP);
+            long from = Math.max(lowest, positions.gapStart(queue, rewoundFrom) - POSITIONS_PER_STEP);
             PositionScan position = positions.scanUnsettled(view.retention(), queue, from, rewoundFrom);
             List<GroupMoved> entries = new ArrayList<>(1);
             while (position.next()) if (!position.isUnsettledBy(group)) add(entries, position, false);

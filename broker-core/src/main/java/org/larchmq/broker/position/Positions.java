@@ -19,6 +19,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.TopicPositions;
 import org.larchmq.broker.topology.Topology;
+import org.larchmq.store.io.Disk;
 
 /** What all sessions of a shard share to serve positions. */
 @NullMarked
@@ -39,6 +40,7 @@ public final class Positions {
 
     public Positions(
             Foundation shard,
+            Disk disk,
             DestinationPolicy policy,
             Topology topology,
             Dispatcher dispatcher,
@@ -56,7 +58,7 @@ public final class Positions {
         this.warnings = new WarningPace(shard.clock());
         this.ids = topology.ownership().queueIds();
         this.layouts = new QueueLayouts(shard, policy, topology);
-        this.assigner = new QueueAssigner(shard, policy, topic -> {
+        this.assigner = new QueueAssigner(shard, disk, policy, topic -> {
             waiting.published(topic);
             topology.queueReporter().check(topic.name());
         });

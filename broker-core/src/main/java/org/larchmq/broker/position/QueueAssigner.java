@@ -18,6 +18,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.TopicPositions;
 import org.larchmq.broker.topology.TopicQueues;
+import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.queue.Row;
@@ -41,6 +42,7 @@ public final class QueueAssigner {
     private final DestinationPolicy policy;
     private final Consumer<Destination> published;
     private final Set<Destination> unassigned;
+    private final RestoredOffsets restored;
     private final Alarm retry;
     private final ByteBuffer queues = ByteBuffer.allocate(ROWS_PER_ENTRY);
     private final Row row = new Row();
@@ -48,10 +50,11 @@ public final class QueueAssigner {
     private int oldBytesLeft;
 
     /** @param published told when readers can see new positions of a topic */
-    QueueAssigner(Foundation shard, DestinationPolicy policy, Consumer<Destination> published) {
+    QueueAssigner(Foundation shard, Disk disk, DestinationPolicy policy, Consumer<Destination> published) {
         this.shard = shard;
         this.policy = policy;
         this.published = published;
+        this.restored = new RestoredOffsets(shard, disk);
         this.unassigned = shard.state().positions().unassigned();
         this.retry = new Alarm(shard.loop(), shard.clock()::nanoTime, RETRY_MILLIS, shard.cycle()::schedule);
         // a session may open before begin()
@@ -102,6 +105,7 @@ public final class QueueAssigner {
 
     /** Merges the lanes in the order of the log. Returns whether all rows are assigned. */
     private boolean assign(TopicPositions positions) {
+        restored.retire();
         QueueChooser chooser = new QueueChooser(policy, positions.topic());
         while (true) {
             Lane oldest = null;

@@ -64,11 +64,13 @@ record QueueView(TopicPositions positions, @Nullable Subscription group, int que
 
     PositionAnswer.Range range(CommitLog log) {
         long groupOffset = groupOffset();
+        long min = min();
         return new PositionAnswer.Range(
-                positions.firstOffset(),
-                min(),
+                min == positions.firstOffset() || (retention() != null && !positions.isTrimmed()),
+                min,
                 max(),
                 groupOffset,
+                positions.countFrom(queue, groupOffset == NONE ? min : groupOffset),
                 timeBefore(max(), log),
                 timeBefore(groupOffset, log));
     }

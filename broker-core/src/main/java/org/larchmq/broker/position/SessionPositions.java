@@ -1,6 +1,5 @@
 package org.larchmq.broker.position;
 
-import static org.larchmq.broker.session.PositionRequest.NONE;
 import static org.larchmq.message.DestinationKind.TOPIC;
 
 import java.util.List;
@@ -266,7 +265,7 @@ public final class SessionPositions {
     private Answer describe(Destination topic, PositionRequest request) {
         List<PositionAnswer.Range> ranges = IntStream.range(0, queueCount(topic))
                 .mapToObj(queue -> topic.positions() == null
-                        ? new PositionAnswer.Range(0, 0, 0, NONE, NONE, NONE)
+                        ? PositionAnswer.Range.UNUSED
                         : new QueueView(topic.positions(), group(topic, request), queue).range(shard.log()))
                 .toList();
         return new PositionAnswer.Queues(ranges, topic.retention() != null);

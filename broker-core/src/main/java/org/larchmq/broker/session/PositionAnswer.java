@@ -40,16 +40,22 @@ public sealed interface PositionAnswer extends Answer {
     /**
      * One queue.
      *
-     * @param first the offset of the first message that the queue ever had or will have
+     * @param isComplete whether no message has left its retention; expired and deleted ones do not count
      * @param min the first offset that can be read; {@code max} if there is none
      * @param max the offset of the next message
      * @param groupOffset {@link PositionRequest#NONE} if the group does not exist or has not committed in this queue
+     * @param lag the number of assigned offsets from {@code groupOffset} on, or without one, from {@code min}
      * @param lastMillis the time of the message before {@code max}; {@link PositionRequest#NONE} if it is gone
      * @param consumedMillis the same for the message before {@code groupOffset}
      */
-    record Range(long first, long min, long max, long groupOffset, long lastMillis, long consumedMillis) {
+    record Range(
+            boolean isComplete, long min, long max, long groupOffset, long lag, long lastMillis, long consumedMillis) {
         /** A queue on a shard that was not asked, or that was unavailable for {@link PositionRequest.Open}. */
-        public static final Range UNKNOWN = new Range(-1, -1, -1, -1, -1, -1);
+        public static final Range UNKNOWN = new Range(false, -1, -1, -1, 0, -1, -1);
+
+        /** A queue that has never had a message or a commit. */
+        public static final Range UNUSED =
+                new Range(true, 0, 0, PositionRequest.NONE, 0, PositionRequest.NONE, PositionRequest.NONE);
     }
 
     /**

@@ -88,6 +88,7 @@ import org.larchmq.broker.upkeep.IdleHolders;
 import org.larchmq.broker.upkeep.RecoveredStore;
 import org.larchmq.broker.upkeep.Relocation;
 import org.larchmq.broker.upkeep.RelocationThrottle;
+import org.larchmq.store.io.Disk;
 import org.larchmq.store.log.CommitLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -218,7 +219,7 @@ public final class Shard {
         this.retries = new RetrySweep(core, dispatcher, failures);
         this.deadLetters = new DeadLetterPublisher(
                 core, dispatcher.forwarder(), groupTopics, destinationPolicy.brokerWideDeadLetterQueue());
-        Rooms rooms = rooms(topology, admission, sessions, failures);
+        Rooms rooms = rooms(topology, admission, sessions, failures, around.disk());
         this.positions = rooms.positions();
         writer.beforeEachBatch(positions.assigner()::assignNewRows);
         checkpointer.onSegmentsDeleted(() -> {
@@ -288,7 +289,7 @@ public final class Shard {
                 new QueueReporter(core, sharding.calls(), ownership));
     }
 
-    private Rooms rooms(Topology topology, Admission admission, Sessions sessions, FailedMessages failures) {
+    private Rooms rooms(Topology topology, Admission admission, Sessions sessions, FailedMessages failures, Disk disk) {
         Deduplicator deduplicator =
                 new Deduplicator(core, destinationPolicy, dispatcher.tracer(), bounds.deduplicationMaxIds());
         MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher, deduplicator);
@@ -323,7 +324,7 @@ public final class Shard {
                         core, dispatcher, destinationPolicy, backlogs, guard, owed, finder, sessions::consuming),
                 finder,
                 new ClientFinds(finder, guard.access()),
-                new Positions(core, destinationPolicy, topology, dispatcher, backlogs, owed, failures));
+                new Positions(core, disk, destinationPolicy, topology, dispatcher, backlogs, owed, failures));
     }
 
     private void watchFailures(Destination destination) {

@@ -169,6 +169,11 @@ public final class Destination {
         return retention;
     }
 
+    /** Whether the first message of each priority is still retained. */
+    public boolean retainsFirstMessages() {
+        return lanes().stream().allMatch(lane -> lane.logged().endOffset() == 0 || lane.isRetained(0));
+    }
+
     void retention(Retention current) {
         retention = current;
     }

@@ -21,6 +21,7 @@ import org.larchmq.broker.journal.PositionEntry.PositionsCopied;
 import org.larchmq.broker.journal.PositionEntry.PositionsStarted;
 import org.larchmq.broker.journal.PositionEntry.QueueStart;
 import org.larchmq.broker.journal.PositionEntry.QueuesAssigned;
+import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.journal.SettlementEntry;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -30,7 +31,7 @@ import org.larchmq.store.catalog.CatalogKey;
  * Applies the entries about {@link TopicPositions}. Their blocks are too many for a segment head, so they pin the log and are
  * relocated, even on a full disk: a rebuilt catalog must never renumber. Each replica drops a block once its messages are gone.
  * <pre>
- * topic (catalog and head): topicId 4, {@link PositionCounters}, groups 4, per group: as GROUP_QUEUES_SET
+ * topic (catalog and head): topicId 4, {@link PositionCounters}, floor 8, trimmed 1, groups 4, per group: as GROUP_QUEUES_SET
  * block (catalog):          topicId 4, loggedFrom 8, {@link PositionBlock}
  * </pre>
  */
@@ -70,9 +71,37 @@ public final class QueuePositions implements StatePart {
         else if (entry instanceof GroupMoved moved) move(moved);
         else if (entry instanceof GroupQueuesSet set) setQueues(set);
         else if (entry instanceof PositionsCopied copy) relocate(physicalOffset, copy);
-        else if (entry instanceof PositionsStarted started)
-            start(started.topicId(), new PositionCounters(started.firstOffset()));
+        else if (entry instanceof PositionsStarted started) start(started);
+        else if (entry instanceof PositionEntry.OffsetsRetired retired) raiseFloor(retired.floor());
         else throw ShardState.noRule(entry);
+    }
+
+    private void raiseFloor(long floor) {
+        for (TopicPositions positions : topics.values()) positions.floor = Math.max(positions.floor, floor);
+        changedTopics.addAll(topics.keySet());
+    }
+
+    /** Follows an entry that {@link Retentions} has applied. */
+    void follow(RetentionEntry entry) {
+        if (entry instanceof RetentionEntry.SubscriptionRewound seek) {
+            rewound(seek.subscriptionId());
+        } else if (entry instanceof RetentionEntry.RetentionTrimmed trim) {
+            if (trim.queueOffsets().stream().anyMatch(offset -> offset > 0)) markTrimmed(trim.destinationId());
+        } else if (entry instanceof RetentionEntry.RetentionStarted started) {
+            markTrimmed(started.destinationId());
+        }
+    }
+
+    private void markTrimmed(int topicId) {
+        TopicPositions positions = topics.get(topicId);
+        if (positions == null || positions.isTrimmed || positions.topic.retainsFirstMessages()) return;
+        positions.isTrimmed = true;
+        changedTopics.add(topicId);
+    }
+
+    private void start(PositionsStarted entry) {
+        start(entry.topicId(), new PositionCounters(entry.firstOffset()));
+        markTrimmed(entry.topicId());
     }
 
     private @Nullable TopicPositions start(int topicId, PositionCounters next) {
@@ -104,6 +133,8 @@ public final class QueuePositions implements StatePart {
         if (count > 0)
             queues.fillUpTo(List.of(new FirstOffset(entry.topicId(), entry.priority(), entry.firstRow() + count)));
 
+        // a migration skips what RocketMQ has deleted
+        if (count == 0 && !entry.starts().isEmpty()) positions.isTrimmed = true;
         PositionCounters next = positions.next;
         next.index = entry.index();
         next.rows[entry.priority()] = entry.firstRow();
@@ -179,7 +210,7 @@ public final class QueuePositions implements StatePart {
     }
 
     /** Makes the running consumers of a group follow a seek. */
-    void rewound(int subscriptionId) {
+    private void rewound(int subscriptionId) {
         TopicPositions positions = ofGroup(subscriptionId);
         if (positions != null)
             setQueues(new GroupQueuesSet(subscriptionId, 0, GroupQueuesSet.firstQueues(positions.usedQueues())));
@@ -296,13 +327,19 @@ public final class QueuePositions implements StatePart {
 
     private static ByteWriter writeTopic(TopicPositions positions, ByteWriter out) {
         positions.next.encode(out.putInt(positions.topic.id()));
-        out.putInt(positions.groups.size());
+        out.putLong(positions.floor).putByte(positions.isTrimmed ? 1 : 0).putInt(positions.groups.size());
         positions.groups.values().forEach(group -> group.encode(out));
         return out;
     }
 
     private void readTopic(ByteReader in) {
-        start(in.getInt(), PositionCounters.decode(in));
+        TopicPositions positions = start(in.getInt(), PositionCounters.decode(in));
+        long floor = in.getLong();
+        boolean isTrimmed = in.getByte() != 0;
+        if (positions != null) {
+            positions.floor = floor;
+            positions.isTrimmed = isTrimmed;
+        }
         for (int left = in.getInt(); left > 0; left--) setQueues(GroupQueuesSet.decode(in));
     }
 }

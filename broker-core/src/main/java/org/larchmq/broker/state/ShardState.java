@@ -168,7 +168,7 @@ public final class ShardState implements StateMachine {
 
     private void apply(RetentionEntry entry) {
         retentions.apply(entry);
-        if (entry instanceof RetentionEntry.SubscriptionRewound seek) positions.rewound(seek.subscriptionId());
+        positions.follow(entry);
     }
 
     private void apply(ShardEntry entry) {

@@ -32,6 +32,11 @@ public final class TopicPositions {
     /** By subscription id, per queue: an offset below which it has settled everything. A cache. */
     final Map<Integer, PositionCounters> settledBelow = new HashMap<>(2);
 
+    /** No further message gets an offset below this one. */
+    long floor;
+    /** See {@link #isTrimmed}. */
+    boolean isTrimmed;
+
     private PositionCounters committed;
 
     TopicPositions(Destination topic, PositionCounters next) {
@@ -66,7 +71,28 @@ public final class TopicPositions {
 
     /** The offset that the next message of a queue gets. */
     public long nextOffset(int queue) {
-        return next.offset(queue);
+        return Math.max(floor, next.offset(queue));
+    }
+
+    /** Whether messages have left the retention, other than by expiring or being deleted one by one. */
+    public boolean isTrimmed() {
+        return isTrimmed;
+    }
+
+    /** Counts a queue's committed offsets from one on, without those that a restore has skipped. */
+    public long countFrom(int queue, long from) {
+        long end = committedOffset(queue);
+        if (from >= floor || end <= floor) return end - from;
+        long count = 0;
+        for (PositionBlock block : blocks)
+            count += Math.max(0, Math.min(end, block.end.offset(queue)) - Math.max(from, block.start.offset(queue)));
+        return count;
+    }
+
+    /** Returns the start of the gap that ends at an offset; the offset itself if the one before it is in a block. */
+    public long gapStart(int queue, long offset) {
+        int last = firstBlock(block -> block.start.offset(queue) >= offset) - 1;
+        return Math.min(offset, last < 0 ? firstOffset() : blocks.get(last).end.offset(queue));
     }
 
     /** Readers see the offsets below this one. */
@@ -129,7 +155,7 @@ public final class TopicPositions {
     /** Returns the first offset of a queue that was not assigned before a row. */
     public long offsetFrom(int priority, long row, int queue) {
         PositionBlock block = blockFrom(priority, row);
-        if (block == null) return nextOffset(queue);
+        if (block == null) return next.offset(queue);
         return block.offsetAt(row < block.start.rows[priority] ? 0 : block.find(priority, row), queue);
     }
 

@@ -38,8 +38,13 @@ public final class TopicQueues {
             return false;
         boolean isDone = topic.positions() != null && topic.positions().firstOffset() > FIRST_OFFSET_AFTER_UPGRADE;
         if (isDone || !isUnused(topic)) return false;
-        journal.append(new PositionEntry.PositionsStarted(topic.id(), nowMillis * OFFSETS_PER_MILLI));
+        journal.append(new PositionEntry.PositionsStarted(topic.id(), unusedOffset(nowMillis)));
         return true;
+    }
+
+    /** An offset above all that any broker has assigned before a time. */
+    public static long unusedOffset(long nowMillis) {
+        return nowMillis * OFFSETS_PER_MILLI;
     }
 
     /** Whether a topic has never logged a message, or skipped an offset. */

@@ -152,7 +152,9 @@ public final class TopicSubscriptions {
         return start == GroupStart.EARLIEST
                 || start == GroupStart.POSITIONS
                 || topic.subscriptions().stream().noneMatch(Subscription::isDurable)
-                || topic.lanes().stream().allMatch(lane -> topic.retention().retains(lane.priority(), 0));
+                || (topic.positions() == null
+                        ? topic.retainsFirstMessages()
+                        : !topic.positions().isTrimmed());
     }
 
     /** The durable subscriptions of all topics and patterns. */

@@ -2,6 +2,7 @@ package org.larchmq.broker.position;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +31,7 @@ class PositionSimulationTest extends PositionedOrders {
     private final Set<Integer> trimmed = new HashSet<>();
     private Random random;
     private int lastNumber;
+    private int restores;
 
     static IntStream seeds() {
         return IntStream.rangeClosed(1, Integer.getInteger("simulation.seeds", Boolean.getBoolean("soak") ? 300 : 2));
@@ -43,8 +44,12 @@ class PositionSimulationTest extends PositionedOrders {
         set("rocketmq.queues", QUEUES);
         if (seed % 2 == 0) set("retention.size", "200KiB");
         open(GROUP);
-        List<Runnable> faults =
-                List.of(this::relocateAll, this::crashAndLoseCatalog, this::crashWhileSending, this::restart);
+        List<Runnable> faults = List.of(
+                this::relocateAll,
+                this::crashAndLoseCatalog,
+                this::crashWhileSending,
+                this::restart,
+                this::restoreCopy);
         for (int round = 0; round < 12; round++) {
             postSome();
             broker.run();
@@ -87,10 +92,19 @@ class PositionSimulationTest extends PositionedOrders {
         losePower();
     }
 
+    private void restoreCopy() {
+        pass(1_000);
+        restores++;
+        restore(disk.afterPowerLoss());
+    }
+
     private void commitSome() {
         int queue = random.nextInt(QUEUES);
         PositionAnswer.Range range = range(GROUP, queue);
-        long offset = random.nextLong(range.min(), range.max() + 1);
+        List<Long> offsets =
+                new ArrayList<>(seen.get(queue).tailMap(range.min()).keySet());
+        offsets.add(range.max());
+        long offset = offsets.get(random.nextInt(offsets.size()));
         assertThat(commit(queue, offset, CommitMode.SET).text()).isEmpty();
         committed[queue] = range(GROUP, queue).groupOffset();
         assertThat(committed[queue]).isGreaterThanOrEqualTo(offset);
@@ -100,7 +114,7 @@ class PositionSimulationTest extends PositionedOrders {
             Set<Long> retained =
                     contents("", queue).subMap(offset, range.groupOffset()).keySet();
             assertThat(pending.containsAll(retained)).isTrue();
-            LongStream.range(offset, range.groupOffset())
+            seen.get(queue).subMap(offset, range.groupOffset()).keySet().stream()
                     .filter(each -> !pending.contains(each))
                     .forEach(each -> trimmed.add(seen.get(queue).get(each)));
         } else {
@@ -122,7 +136,10 @@ class PositionSimulationTest extends PositionedOrders {
                         .isTrue();
             }
             PositionAnswer.Range range = range(GROUP, queue);
-            assertThat(range.max()).as("offsets are dense").isEqualTo(known.size());
+            assertThat(range.max()).isEqualTo(known.isEmpty() ? 0 : known.lastKey() + 1);
+            assertThat(known.keySet().stream().filter(offset -> offset > 0 && !known.containsKey(offset - 1)))
+                    .as("only a restore leaves a gap")
+                    .hasSizeLessThanOrEqualTo(restores);
             assertThat(range.groupOffset()).isEqualTo(committed[queue]);
             TreeMap<Long, Integer> expected = new TreeMap<>(known.tailMap(committed[queue]));
             expected.values().removeIf(trimmed::contains);

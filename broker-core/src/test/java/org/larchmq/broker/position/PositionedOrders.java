@@ -16,6 +16,8 @@ import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.Worker;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.store.catalog.RestoreMarker;
+import org.larchmq.store.io.SimulatedDisk;
 
 /** A simulated broker whose topic "orders" is read by position. */
 abstract class PositionedOrders extends RetainedOrders {
@@ -82,6 +84,13 @@ abstract class PositionedOrders extends RetainedOrders {
 
     final Reply commit(int queue, long offset, CommitMode mode) {
         return ask(new PositionRequest.Commit("orders", GROUP, queue, offset, mode));
+    }
+
+    /** Continues on an earlier copy of the disk. */
+    final void restore(SimulatedDisk backup) {
+        disk = backup;
+        RestoreMarker.write(disk);
+        losePower();
     }
 
     final Worker acknowledgingMember(String selector, int credit) {

@@ -28,6 +28,7 @@ import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.Worker;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.store.io.SimulatedDisk;
 
 class PositionsTest extends PositionedOrders {
     private List<Answer> await(PositionRequest.Read read) {
@@ -265,6 +266,52 @@ class PositionsTest extends PositionedOrders {
 
         assertThat(contents(GROUP, 0)).isEqualTo(Map.of(1L, 2, 2L, 1));
         assertThat(contents("other@orders", 0)).isEqualTo(Map.of(1L, 2));
+    }
+
+    @Test
+    void expiredFirstMessageDoesNotMakeANewGroupStartAtTheEnd() {
+        set("retention.time", "1min");
+        open("other@orders");
+        send(in(0).expiresAfter(100), in(0));
+        pass(10_000);
+        crashAndLoseCatalog();
+        assertThat(range("", 0).min()).isOne();
+        assertThat(range("", 0).isComplete()).isTrue();
+        acknowledgingMember("", 0);
+        assertThat(contents(GROUP, 0)).isEqualTo(Map.of(1L, 2));
+
+        pass(120_000);
+        restart();
+        assertThat(range("", 0).isComplete()).isFalse();
+    }
+
+    @Test
+    void offsetFromBeforeARestoreSkipsNoNewMessage() {
+        open(GROUP);
+        send(2, in(0));
+        SimulatedDisk backup = disk.afterPowerLoss();
+        losePower();
+        send(2, in(0));
+        restore(backup);
+        assertThat(range("", 0).max()).isEqualTo(2);
+        relocateAll();
+        crashAndLoseCatalog();
+        send(in(0), in(0), in(0), in(1));
+
+        assertThat(range(GROUP, 0).lag()).isEqualTo(5);
+        assertThat(commit(0, 4, ADVANCE).text()).isEmpty();
+        assertThat(numbersOf(read(GROUP, 0, 4))).containsExactly(5, 6, 7);
+        assertThat(numbersOf(read("", 0, 4))).containsExactly(5, 6, 7);
+        assertThat(range("", 1).min()).isEqualTo(range(GROUP, 0).groupOffset());
+        assertThat(range("", 1).isComplete()).isTrue();
+
+        commit(0, 1, RESET);
+        assertThat(numbersOf(read(GROUP, 0, 1))).containsExactly(2, 5, 6, 7);
+        long end = range("", 0).max();
+        pass(1_000);
+        restart();
+        send(in(0));
+        assertThat(range("", 0).max()).as("a restart leaves no gap").isEqualTo(end + 1);
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.upkeep.FollowerStore;
 import org.larchmq.cluster.disk.QuorumFile;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.store.catalog.RestoreMarker;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DraftDisk;
@@ -154,6 +155,7 @@ public final class Survivor implements AutoCloseable {
         long clusterId = randomness.nextLong() | 1;
         ReplicaId self = membership.identity().replica();
         Roster roster = new Roster(clusterId, EntryKinds.featureLevel());
+        RestoreMarker.write(disk);
         directory.found(roster, clusterId, self);
     }
 

@@ -108,13 +108,16 @@ final class PositionCodec {
     }
 
     private static void put(ByteWriter out, PositionAnswer.Range range) {
-        out.putLong(range.first()).putLong(range.min()).putLong(range.max());
-        out.putLong(range.groupOffset()).putLong(range.lastMillis()).putLong(range.consumedMillis());
+        out.putByte(range.isComplete() ? 1 : 0).putLong(range.min()).putLong(range.max());
+        out.putLong(range.groupOffset())
+                .putLong(range.lag())
+                .putLong(range.lastMillis())
+                .putLong(range.consumedMillis());
     }
 
     private static PositionAnswer.Range range(ByteReader in) {
         return new PositionAnswer.Range(
-                in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+                in.getByte() != 0, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
     private static void put(ByteWriter out, PositionAnswer.Message message) {

@@ -24,8 +24,6 @@ import org.larchmq.routing.Routes;
  */
 @NullMarked
 final class PositionRouter {
-    private static final Range EMPTY =
-            new Range(0, 0, 0, PositionRequest.NONE, PositionRequest.NONE, PositionRequest.NONE);
     private static final int MAX_PENDING = 4 * PositionRequest.MAX_READ_QUEUES;
     private static final int MAX_IDLE_READ_MILLIS = 30_000;
 
@@ -165,7 +163,7 @@ final class PositionRouter {
             } else {
                 boolean isEmpty =
                         map.shardOf(id).equals(QueueMap.RETIRED) || Answers.has(answer, ErrorCode.INVALID_DESTINATION);
-                ranges.add(isEmpty ? EMPTY : Range.UNKNOWN);
+                ranges.add(isEmpty ? Range.UNUSED : Range.UNKNOWN);
             }
         }
         return new PositionAnswer.Queues(ranges, isRetained);

@@ -26,6 +26,7 @@ import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.RunningBroker;
 import org.larchmq.server.security.UsersFile;
 import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.catalog.RestoreMarker;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
@@ -117,6 +118,7 @@ final class BackupCommand implements Callable<Integer> {
             if (isMember) extractUsers(copy.disk(), partial);
             else copyUsers(partial);
             copyFormat(copy.disk());
+            RestoreMarker.write(copy.disk());
         } catch (IOException | RuntimeException e) {
             delete(partial); // so that the command can be repeated
             if (e instanceof StoreException failure && failure.error() == StoreError.DISK_FULL) {

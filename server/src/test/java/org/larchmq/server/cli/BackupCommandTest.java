@@ -91,6 +91,7 @@ class BackupCommandTest {
                 .start()) {
             broker.addUser("ann");
             assertSucceeds(broker.larchmq("backup", backup.toString()));
+            assertThat(backup.resolve("restored")).isEmptyFile();
             assertThat(broker.larchmq("backup", backup.toString()).err()).contains("exists already");
             assertThat(broker.larchmq(
                                     "backup",

@@ -74,7 +74,7 @@ public final class OffsetAdmin {
             for (int queue = 0; queue < ranges.size(); queue++) {
                 Range range = ranges.get(queue);
                 table.put(topic, queue, describe(range));
-                lag += range.max() - offsetOf(range);
+                lag += range.lag();
             }
         }
         double perSecond = subscriptions.stream()
@@ -84,10 +84,10 @@ public final class OffsetAdmin {
         return new Progress(Map.of("offsetTable", table.toJson(), "consumeTps", perSecond), lag);
     }
 
-    /** A read leaves no trace in the broker, so no message counts as in flight. */
+    /** A read leaves no trace in the broker, so no message counts as in flight. Tools subtract the offsets to get the lag. */
     private static Map<String, ?> describe(Range range) {
         return Map.ofEntries(
-                Map.entry("brokerOffset", range.max()),
+                Map.entry("brokerOffset", offsetOf(range) + range.lag()),
                 Map.entry("consumerOffset", offsetOf(range)),
                 Map.entry("pullOffset", offsetOf(range)),
                 Map.entry("lastTimestamp", Math.max(0, range.consumedMillis())));

@@ -26,7 +26,7 @@ final class GroupOffsets {
     /** The answer for a queue in which the group has no offset. Without one, the client applies its own start rule. */
     enum Fallback {
         NONE,
-        /** The first offset, if the queue still has its first message. */
+        /** The first offset, if the queue has messages, and none has left the retention. */
         FIRST_IF_STORED,
         /** Also for a queue that has never had a message, whose first one might arrive before the client asks for the end. */
         FIRST,
@@ -167,7 +167,7 @@ final class GroupOffsets {
     private long start(PositionAnswer.Range range, int queueId, Fallback fallback) {
         if (fallback == Fallback.NONE) return PositionRequest.NONE;
         if (GroupTopicNames.isRetry(topic)) return range.min();
-        if (range.min() == range.first() && (range.max() > range.min() || fallback != Fallback.FIRST_IF_STORED))
+        if (range.isComplete() && (range.max() > range.min() || fallback != Fallback.FIRST_IF_STORED))
             return range.min();
         boolean startsAtEnd = fallback == Fallback.FIRST_OR_END && unreadStart(queueId) >= 0;
         return startsAtEnd ? Math.max(range.min(), unreadStart(queueId)) : PositionRequest.NONE;

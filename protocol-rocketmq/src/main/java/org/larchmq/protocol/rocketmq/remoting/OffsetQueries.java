@@ -16,8 +16,6 @@ import org.larchmq.protocol.session.EdgeSession;
 /** Answers the questions about a queue that name no group: its ends, its oldest time, and the offset for a time. */
 @NullMarked
 final class OffsetQueries {
-    private static final PositionAnswer.Range UNUSED =
-            new PositionAnswer.Range(0, 0, 0, PositionRequest.NONE, PositionRequest.NONE, PositionRequest.NONE);
     private static final Map<String, ?> NO_TIME = Map.of("timestamp", -1);
 
     private final EdgeSession session;
@@ -56,7 +54,7 @@ final class OffsetQueries {
      */
     static PositionAnswer.Range rangeOf(String topic, Answer description, int queueId) {
         if (description instanceof Answer.Refused refused) {
-            if (refused.code() == ErrorCode.INVALID_DESTINATION) return UNUSED;
+            if (refused.code() == ErrorCode.INVALID_DESTINATION) return PositionAnswer.Range.UNUSED;
             throw new ProtocolException(refused.code(), refused.why());
         }
         List<PositionAnswer.Range> ranges = ((PositionAnswer.Queues) description).ranges();
