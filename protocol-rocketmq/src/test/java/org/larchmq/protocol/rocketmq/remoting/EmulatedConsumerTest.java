@@ -185,6 +185,26 @@ class EmulatedConsumerTest {
     }
 
     @Test
+    void exhaustedCopyIsRefusedUnlessItsConnectionHoldsTheMessage() throws IOException {
+        var consumer = Map.of("consumerGroup", "exhausted");
+        client.subscribe(Map.of("groupName", "exhausted"), Map.of());
+        client.send("a", Map.of("UNIQ_KEY", "A1"));
+        ShardedCluster.await("the delivery", () -> client.tryPull(0, consumer).code() == ResponseCode.SUCCESS);
+        String properties = RemotingMessages.formatProperties(Map.of("RETRY_TOPIC", topic, "UNIQ_KEY", "A1"));
+        var copy = Map.ofEntries(
+                Map.entry("topic", "%RETRY%exhausted"),
+                Map.entry("producerGroup", "CLIENT_INNER_PRODUCER"),
+                Map.entry("reconsumeTimes", 2),
+                Map.entry("maxReconsumeTimes", 1),
+                Map.entry("properties", properties));
+
+        assertThat(remoting().call(RequestCode.SEND_MESSAGE, copy).code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
+        assertThat(client.call(RequestCode.SEND_MESSAGE, copy).code()).isZero();
+        var deadLetters = new RawRemotingClient(connect(), "%DLQ%exhausted").subscribe("*");
+        assertThat(deadLetters.pull(0).properties()).containsEntry("UNIQ_KEY", "A1");
+    }
+
+    @Test
     void committedMessageCannotBeSentBack() {
         send("a");
         var received = client.pull(0);
