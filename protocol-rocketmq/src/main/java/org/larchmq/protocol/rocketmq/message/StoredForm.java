@@ -60,7 +60,7 @@ public final class StoredForm {
                 .bytes(BORN_ADDRESS, message.bornAddress())
                 .number(STORED_AT, message.storedMillis());
         message.properties().forEach((name, value) -> {
-            if (!store(name, value, builder)) extras.entry(SYSTEM_PROPERTIES, name, value);
+            if (!store(name, value, isUpgraded, builder)) extras.entry(SYSTEM_PROPERTIES, name, value);
         });
         if (message.queueId() >= 0) builder.property(ImplicitGroup.PROPERTY, message.queueId());
         ByteBuffer encoded = extras.toBuffer();
@@ -88,7 +88,7 @@ public final class StoredForm {
     }
 
     /** Returns false if the exact value must be kept in the opaque header. */
-    private static boolean store(String name, String value, MessageBuilder builder) {
+    private static boolean store(String name, String value, boolean isUpgraded, MessageBuilder builder) {
         switch (name) {
             case SystemProperties.TAG -> {
                 return storeAs(ExtensionRules.TAG, shorten(value), builder).equals(value);
@@ -97,7 +97,7 @@ public final class StoredForm {
                 return storeAs(ExtensionRules.GROUP_ID, shorten(value), builder).equals(value);
             }
             case SystemProperties.KEYS -> {
-                return storeKeys(value, builder).equals(value);
+                return storeKeys(value, isUpgraded, builder).equals(value);
             }
             case SystemProperties.PRIORITY -> {
                 builder.priority((int) Math.min(9, SystemProperties.number(name, value)));
@@ -128,15 +128,15 @@ public final class StoredForm {
         return bytes.length <= GroupId.MOST_BYTES ? value : Bodies.digest("SHA-256", ByteBuffer.wrap(bytes));
     }
 
-    /** Returns the value of JMS_LARCH_KEYS. */
-    private static String storeKeys(String keys, MessageBuilder builder) {
+    /** Returns the value of JMS_LARCH_KEYS. Release 0.3 would deliver the overflow too, which can exceed the limit on properties. */
+    private static String storeKeys(String keys, boolean isUpgraded, MessageBuilder builder) {
         List<String> words = WHITESPACE
                 .splitAsStream(keys.trim())
                 .limit(MessageKeys.MAX_WORDS + MessageKeys.MAX_OVERFLOW_WORDS)
                 .map(StoredForm::shorten)
                 .toList();
         int first = Math.min(words.size(), MessageKeys.MAX_WORDS);
-        if (first < words.size())
+        if (isUpgraded && first < words.size())
             builder.property(MessageKeys.OVERFLOW_PROPERTY, String.join(" ", words.subList(first, words.size())));
         return storeAs(ExtensionRules.KEYS, String.join(" ", words.subList(0, first)), builder);
     }

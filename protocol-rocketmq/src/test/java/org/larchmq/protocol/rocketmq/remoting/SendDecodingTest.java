@@ -13,6 +13,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DeduplicationId;
+import org.larchmq.message.MessageKeys;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -67,6 +68,17 @@ class SendDecodingTest {
         assertThat(delivered.body()).isEqualTo(sent.body());
         assertThat(RemotingMessages.encode("topic", delivered, 0, 0, 0, HOST).remaining())
                 .isGreaterThan(sent.body().remaining());
+    }
+
+    @Test
+    void furtherKeysGetNoPropertyThatAnOlderLeaderWouldDeliver() {
+        String keys = "key ".repeat(MessageKeys.MAX_WORDS) + "last";
+        ByteBuffer empty = ByteBuffer.allocate(0);
+        var message = new RocketMessage(Map.of("KEYS", keys), empty, 0, 0, empty, 0, 0, 0);
+        var stored = new MessageReader(StoredForm.toBuilder(message, false).encode(1, 1, empty), null);
+
+        assertThat(stored.properties()).doesNotContainKey(MessageKeys.OVERFLOW_PROPERTY);
+        assertThat(StoredForm.read(stored).properties()).containsEntry("KEYS", keys);
     }
 
     @Test
