@@ -110,6 +110,15 @@ public final class Cursor {
         maybeDelivered.removeAll(settledAbove);
     }
 
+    /** Makes the next delivery of these rewound messages a first one. All others keep their flag. */
+    void forgetDeliveries(OffsetSet offsets) {
+        if (flaggedBelow > lowWater) {
+            maybeDelivered.addAll(unsettledIn(lowWater, flaggedBelow));
+            flaggedBelow = lowWater;
+        }
+        maybeDelivered.removeAll(offsets);
+    }
+
     /** Forgets all attempts and redelivery delays. The messages still count as redelivered. */
     void resetAttempts() {
         attempts.drainTo(maybeDelivered);

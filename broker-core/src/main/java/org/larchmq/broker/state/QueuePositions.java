@@ -198,6 +198,8 @@ public final class QueuePositions implements StatePart {
         OffsetSet offsets = new OffsetSet();
         rows.stream().forEach(bit -> offsets.add(entry.firstRow() + bit, 1));
         group.rewind(entry.priority(), offsets);
+        // RocketMQ consumers would take a redelivery for a retry
+        group.logged(entry.priority()).forgetDeliveries(offsets);
         directory.markChanged(group.destination());
     }
 

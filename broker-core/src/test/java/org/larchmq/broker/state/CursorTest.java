@@ -12,6 +12,19 @@ import org.larchmq.message.ByteWriter;
 
 class CursorTest {
     @Test
+    void forgettingDeliveriesKeepsTheFlagsOfOtherMessagesAfterACrash() {
+        Cursor cursor = new Cursor(0);
+        cursor.reserve(3);
+        cursor.flagReserved(3);
+        cursor.settle(1, 1);
+        OffsetSet replayed = new OffsetSet();
+        replayed.add(1);
+        cursor.rewind(replayed);
+        cursor.forgetDeliveries(replayed);
+        assertThat(LongStream.range(0, 4).mapToInt(cursor::deliveryCount)).containsExactly(2, 1, 2, 1);
+    }
+
+    @Test
     void aSetTakesRangesAcrossTheBoundariesOfItsBlocks() {
         OffsetSet set = new OffsetSet();
         set.add(65_500, 100);

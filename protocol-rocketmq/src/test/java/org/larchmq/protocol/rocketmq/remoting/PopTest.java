@@ -92,6 +92,21 @@ class PopTest extends RocketBroker {
     }
 
     @Test
+    void messageIsNoRetryAfterItsGroupHasMovedBack() throws IOException {
+        RawRemotingClient client = remoting();
+        client.send("a", Map.of());
+        assertThat(settle(client, RequestCode.ACK_MESSAGE, pop(client, Map.of()))).isZero();
+        client.call(RequestCode.UNREGISTER_CLIENT, Map.of("consumerGroup", GROUP));
+        var back = Map.of("consumerGroup", GROUP, "commitOffset", 0);
+        assertThat(client.call(RequestCode.UPDATE_CONSUMER_OFFSET, back).code()).isZero();
+
+        Received replayed = pop(client, Map.of());
+        assertThat(replayed.reconsumeTimes()).isZero();
+        settle(client, RequestCode.CHANGE_INVISIBLE_TIME, replayed);
+        assertThat(pop(client, Map.of()).reconsumeTimes()).isOne();
+    }
+
+    @Test
     void filterHoldsAcrossHeartbeats() throws IOException {
         RawRemotingClient client = remoting();
         for (int round = 0; round < 2; round++) {
