@@ -2,10 +2,12 @@ package org.larchmq.broker.find;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.OptionalHeaders;
 
 /**
  * A log entry whose message has the key. It may be consumed, rolled back or superseded by a copy.
@@ -24,7 +26,8 @@ record Candidate(
         long transactionId,
         boolean isHalf,
         long producerId,
-        long sequence) {
+        long sequence,
+ @Nullable String foreignId) {
     static Candidate of(long physicalOffset, int entryBytes, byte type, ByteBuffer payload) {
         StoredPayload stored = StoredPayload.of(payload);
         MessageRef message = stored.message();
@@ -39,6 +42,6 @@ record Candidate(
                 isCopy ? 0 : stored.transactionId(),
                 type == HalfEntry.HALF_STORED.number(),
                 message.producerId(),
-                message.sequence());
+                message.sequence(), OptionalHeaders.foreignId(message.buffer(), message.at()));
     }
 }

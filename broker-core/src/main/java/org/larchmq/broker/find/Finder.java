@@ -13,7 +13,6 @@ import org.larchmq.broker.ownership.QueueIds;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.Found;
-import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.state.Destination;
@@ -79,7 +78,8 @@ public final class Finder {
     public record Retained(int priority, long queueOffset) {}
 
     /** Finds the first retained copy of a message in a destination. */
-    public CompletableFuture<Optional<Retained>> findRetained(Destination destination, ScheduleRequest.MessageId id) {
+    public CompletableFuture<Optional<Retained>> findRetained(Destination destination, String id) {
+ SearchKey key = new SearchKey(id);
         List<Retained> copies = new ArrayList<>();
         Search.Collector collector = new Search.Collector() {
             @Override
@@ -95,13 +95,13 @@ public final class Finder {
             @Override
             public void add(Location location) {
                 Candidate entry = location.entry();
-                if (entry == null || entry.producerId() != id.producerId() || entry.sequence() != id.sequence()) return;
+                if (entry == null || !key.identifies(entry)) return;
                 if (location.kind() == Location.Kind.QUEUED
                         && destination.lane(location.priority()).isRetained(location.queueOffset()))
                     copies.add(new Retained(location.priority(), location.queueOffset()));
             }
         };
-        return searchAll(new SearchKey(id.toString()), "", collector)
+        return searchAll(key, "", collector)
                 .thenApply(end -> copies.stream().min(Comparator.comparingLong(Retained::queueOffset)));
     }
 

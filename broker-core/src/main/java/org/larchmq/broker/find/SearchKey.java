@@ -67,6 +67,13 @@ final class SearchKey {
         return found[0];
     }
 
+    /** Whether the text is the message's id, and not one of its other keys. */
+    boolean identifies(Candidate entry) {
+        if (id != null && id.producerId() == entry.producerId() && id.sequence() == entry.sequence()) return true;
+        String foreignId = entry.foreignId();
+        return foreignId != null && StandardCharsets.UTF_8.encode(foreignId).equals(text);
+    }
+
     private boolean isKey(ByteBuffer candidate) {
         return candidate.equals(text) || candidate.equals(asForeignId);
     }

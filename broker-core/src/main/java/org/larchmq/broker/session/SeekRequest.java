@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageKeys;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 
@@ -43,7 +44,18 @@ public record SeekRequest(MessageSource source, Position to, boolean dryRun, boo
     public record AtTime(long millis) implements Position {}
 
     /** A retained message, and its time in the other priorities. */
-    public record AtMessage(MessageId id) implements Position {}
+    public record AtMessage(String id) implements Position {
+        /** @param id the broker's id, or the JMSMessageID that an AMQP or RocketMQ client has chosen */
+        public AtMessage {
+            if (!id.matches("ID:.+") || id.getBytes(StandardCharsets.UTF_8).length > MessageKeys.MAX_KEY_BYTES)
+                throw new IllegalArgumentException(
+                        "a JMSMessageID starts with ID: and has at most " + MessageKeys.MAX_KEY_BYTES + " bytes");
+        }
+
+        public AtMessage(MessageId id) {
+            this(id.toString());
+        }
+    }
 
     /**
      * Parses {@link #COMMAND} and tab-separated, form-encoded operands: {@code queue} or {@code topic}, name, subscription,
@@ -87,6 +99,6 @@ public record SeekRequest(MessageSource source, Position to, boolean dryRun, boo
 
     private static Position position(String text) {
         if (text.equals("beginning")) return new Beginning();
-        return text.matches("-?\\d+") ? new AtTime(Long.parseLong(text)) : new AtMessage(MessageId.parse(text));
+        return text.matches("-?\\d+") ? new AtTime(Long.parseLong(text)) : new AtMessage(text);
     }
 }

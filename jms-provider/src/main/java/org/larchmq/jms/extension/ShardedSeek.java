@@ -124,7 +124,7 @@ final class ShardedSeek {
         } while (!next.isEmpty());
         throw JmsErrors.illegalState("the time of " + messageId
                 + " is needed for the other partitions, and looking it up needs the permission to browse " + destination
-                + "; seek to an instant instead");
+                + ", and the id that find() returns; seek to an instant instead");
     }
 
     private Step preview(String shard, String position) throws JMSException {

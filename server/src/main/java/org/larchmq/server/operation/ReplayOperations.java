@@ -12,7 +12,6 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.session.MessageSource;
-import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.session.Views.Page;
@@ -74,13 +73,13 @@ final class ReplayOperations {
     private static SeekRequest.Position position(String text) {
         if (text.equalsIgnoreCase("beginning")) return new SeekRequest.Beginning();
         try {
-            if (text.startsWith("ID:")) return new SeekRequest.AtMessage(MessageId.parse(text));
+            if (text.startsWith("ID:")) return new SeekRequest.AtMessage(text);
             return new SeekRequest.AtTime(Parameter.time("to", "").in(Map.of("to", text)));
         } catch (IllegalArgumentException | AdminException e) {
             throw AdminError.BAD_REQUEST.because(
                     "'" + text + "' is not a position to seek to",
                     "give 'beginning', a time such as 2030-01-31T08:00:00Z, or a JMSMessageID such as ID:1f3a9c-42."
-                            + " For a message of an AMQP or RocketMQ client, give the id that 'larchmq message find' shows");
+                            + " Put ID: before a RocketMQ message id");
         }
     }
 
