@@ -118,6 +118,11 @@ public final class Door implements BrokerDoor {
     }
 
     @Override
+    public boolean allowsBroadcasting(String topic) {
+        return rooms.positions().allowsBroadcasting(topic);
+    }
+
+    @Override
     public String shard() {
         return rooms.topology().ownership().self();
     }

@@ -79,6 +79,11 @@ public final class Positions {
         return policy.of(true, topic, DestinationSettings.ROCKETMQ_POP_GROUPS).contains(group);
     }
 
+    /** See {@link DestinationSettings#ROCKETMQ_BROADCASTING}. */
+    public boolean allowsBroadcasting(String topic) {
+        return !policy.isSet(DestinationSettings.ROCKETMQ_BROADCASTING) || policy.of(true, topic, DestinationSettings.ROCKETMQ_BROADCASTING);
+    }
+
     public QueueAssigner assigner() {
         return assigner;
     }

@@ -65,6 +65,9 @@ public interface BrokerDoor {
     /** Whether a topic's {@code rocketmq.popGroups} has this group. */
     boolean isPopGroup(String topic, String group);
 
+    /** A topic's {@code rocketmq.broadcasting}. */
+    boolean allowsBroadcasting(String topic);
+
     /** The name of this shard. */
     String shard();
 

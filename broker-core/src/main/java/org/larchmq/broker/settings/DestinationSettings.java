@@ -186,6 +186,12 @@ public final class DestinationSettings {
                     + " the broker assign queues.",
             DestinationSettings::groupNames));
 
+    public static final DestinationSetting<Boolean> ROCKETMQ_BROADCASTING = add(new DestinationSetting<>(
+            "rocketmq.broadcasting",
+            "true",
+            "false: RocketMQ's broadcasting push consumers are refused. On a retry topic, it applies to that group.",
+            TextValues::bool));
+
     private static final List<DestinationSetting<?>> ALL = Collections.unmodifiableList(TABLE);
 
     private DestinationSettings() {}

@@ -104,6 +104,15 @@ public final class EdgeSession {
         return channel.door().queueMap(topic);
     }
 
+    /** See {@link BrokerDoor#allowsBroadcasting}. */
+    public boolean allowsBroadcasting(String topic) {
+        return channel.door().allowsBroadcasting(topic);
+    }
+
+    public boolean hasOtherShards() {
+        return channel.door().routes().isSharded();
+    }
+
     public int maxMessageBytes() {
         return channel.door().maxMessageBytes();
     }

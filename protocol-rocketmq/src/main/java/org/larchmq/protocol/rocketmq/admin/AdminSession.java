@@ -66,6 +66,10 @@ public final class AdminSession {
         return access.rules().allows(caller, permission, DestinationKind.TOPIC, topic);
     }
 
+    boolean mayManageQueue(String queue) {
+        return access.rules().allows(caller, Permission.MANAGE, DestinationKind.QUEUE, queue);
+    }
+
     void require(Permission permission, String topic) {
         var ruling = access.rules().decide(caller, permission, DestinationKind.TOPIC, topic);
         if (!ruling.isAllowed()) throw new ProtocolException(ErrorCode.AUTHORIZATION, ruling.reason());
@@ -103,6 +107,14 @@ public final class AdminSession {
         return (PositionAnswer.Layout) unlessRefused(await(connection, done -> connection.queueLayout(topic, done)));
     }
 
+    boolean mayBroadcast(String group) {
+        return this.<Boolean>await(connection, done -> done.accept(session.allowsBroadcasting(Topics.RETRY + group)));
+    }
+
+    public boolean hasOtherShards() {
+        return this.<Boolean>await(connection, done -> done.accept(session.hasOtherShards()));
+    }
+
     /** @param subscription empty for none */
     List<Range> ranges(String topic, String subscription) {
         return ((PositionAnswer.Queues) positions(new PositionRequest.Describe(topic, subscription))).ranges();
@@ -118,7 +130,7 @@ public final class AdminSession {
     }
 
     /** The connected members that the user may see. */
-    List<GroupMember> members(String group) {
+    public List<GroupMember> members(String group) {
         var request = new GroupRequest.Describe(Topics.checkName(group));
         return ((GroupAnswer.Members) request((broker, id) -> broker.groups(id, request))).members();
     }

@@ -21,14 +21,28 @@ public final class GroupAdmin {
     private static final String RETRY_REMEDY =
             "set maxReconsumeTimes in the consumer, or redelivery.maxDeliveries and redelivery.delays for the topic";
 
-    /** An option that has the same value in every group. */
-    private record Option(String name, Object value, String remedy) {}
+    /**
+     * An option that has the same value in every group.
+     *
+     * @param dashboardDefault also accepted, because the dashboard sends it unasked
+     */
+    private record Option(String name, Object value, Object dashboardDefault, String remedy) {
+        Option(String name, Object value, String remedy) {
+            this(name, value, value, remedy);
+        }
+
+        boolean accepts(String text) {
+            return text.isEmpty() || text.equals(value.toString()) || text.equals(dashboardDefault.toString());
+        }
+    }
 
     private static final List<Option> FIXED_OPTIONS = List.of(
             new Option("consumeEnable", true, "revoke 'consume', or use `larchmq destination pause`"),
             new Option("retryMaxTimes", 16, RETRY_REMEDY),
             new Option("retryQueueNums", 1, "leave it out"),
             new Option("brokerId", 0, "leave it out"),
+            new Option("whichBrokerWhenConsumeSlowly", 1, 0, "leave it out, since consumers read from the leader"),
+            new Option("consumeTimeoutMinute", 15, 10, "set consumeTimeout in the consumer"),
             new Option("groupSysFlag", 0, "leave it out"),
             new Option("notifyConsumerIdsChangedEnable", true, "leave it out"));
 
@@ -40,8 +54,8 @@ public final class GroupAdmin {
         this.catalog = catalog;
     }
 
-    public static Map<String, ?> configuration(String group) {
-        Map<String, Object> options = new TreeMap<>(Map.of("groupName", group, "consumeBroadcastEnable", true));
+    public Map<String, ?> configuration(String group) {
+        Map<String, Object> options = new TreeMap<>(Map.of("groupName", group, "consumeBroadcastEnable", session.mayBroadcast(group)));
         FIXED_OPTIONS.forEach(option -> options.put(option.name, option.value));
         return options;
     }
@@ -52,12 +66,11 @@ public final class GroupAdmin {
         return Map.of("subscriptionGroupTable", table);
     }
 
-    /** Every group is usable without this request, so any user may send it. With {@code manage}, it lists the group early. */
+    /** Every group is usable without this request, so any user may send it. Only one with {@code manage} changes anything. */
     public String declare(Json options) {
         String retryTopic = Topics.checkName(Topics.RETRY + Topics.checkName(options.text("groupName")));
         for (Option option : FIXED_OPTIONS) {
-            String wanted = options.text(option.name);
-            if (!wanted.isEmpty() && !wanted.equals(option.value.toString()))
+if (!option.accepts(options.text(option.name)))
                 throw unsupported("a group's " + option.name + " is always " + option.value + "; " + option.remedy);
         }
         Map<String, Object> policy = options.object("groupRetryPolicy").fields();
@@ -66,10 +79,17 @@ public final class GroupAdmin {
         if (!options.object("attributes").fields().isEmpty()
                 || !options.objects("subscriptionDataSet").isEmpty())
             throw unsupported("a group has no attributes or preset subscriptions; leave them out");
-        if (!session.may(Permission.MANAGE, retryTopic)
-                || !session.layout(retryTopic).supportsPositions()) return "its first consumer creates it";
-        session.broker().set(retryTopic, TopicCatalog.QUEUES, "1");
-        return "declared";
+        boolean mayBroadcast = !options.text("consumeBroadcastEnable").equals("false");
+        if (session.may(Permission.MANAGE, retryTopic) && session.layout(retryTopic).supportsPositions()) {
+            session.broker().set(retryTopic, TopicCatalog.BROADCASTING, Boolean.toString(mayBroadcast));
+            return "declared, with consumeBroadcastEnable " + mayBroadcast;
+        }
+        if (mayBroadcast == session.mayBroadcast(options.text("groupName"))) return "its first consumer creates it";
+        if (mayBroadcast) session.require(Permission.MANAGE, retryTopic);
+        // false is the tools' default, which release 0.3 accepted from every user
+        String outcome = "consumeBroadcastEnable was not applied to '" + options.text("groupName") + "'";
+        session.logRefusal(outcome, unsupported("it needs feature level 3, and the permission 'manage' on all topics"));
+        return outcome;
     }
 
     /** RocketMQ keeps a deleted group's offsets unless told otherwise. That is impossible here, so a backlog needs the flag. */
@@ -85,7 +105,7 @@ public final class GroupAdmin {
             throw unsupported("the group '" + group + "' has " + lag + " unconsumed messages, and its offsets cannot"
                     + " outlive it; ask to remove them too (mqadmin: -r true)");
         deleteAll(session.broker(), subscriptions);
-        session.broker().unset(Topics.RETRY + group, TopicCatalog.QUEUES);
+        session.broker().unset(Topics.RETRY + group, TopicCatalog.BROADCASTING);
         return "with " + lag + " unconsumed messages";
     }
 

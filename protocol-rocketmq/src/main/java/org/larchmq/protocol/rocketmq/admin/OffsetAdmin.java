@@ -46,10 +46,11 @@ public final class OffsetAdmin {
         return progress(request.text("consumerGroup"), topics).json;
     }
 
-    public Map<String, ?> progressOfAll() {
+    /** @param onlyOrderTopics selects nothing, because no topic has the flag 'order' */
+    public Map<String, ?> progressOfAll(boolean onlyOrderTopics) {
         List<Object> groups = new ArrayList<>();
         long lag = 0;
-        for (String group : catalog.groups()) {
+        for (String group : onlyOrderTopics ? List.<String>of() : catalog.groups()) {
             Progress progress = progress(group, List.of());
             groups.add(Map.of(group, List.of(progress.json)));
             lag += progress.lag;

@@ -145,6 +145,26 @@ public final class TopicAdmin {
         long perm = request.number("perm", READ_WRITE) & ~INHERIT;
         if (perm != READ && perm != READ_WRITE)
             throw unsupported("perm must be 6, or 4 for read-only; stop consumers with `larchmq destination pause`");
+        checkFlags(request);
+    }
+
+    /** A queue has no options. As in {@link #update}, only a manager is refused for them. Does not block. */
+    public void checkQueueOptions(Json request) {
+        String topic = request.text("topic");
+        boolean isStrict = session.mayManageQueue(Topics.address(topic).name());
+        try {
+            if ((request.number("perm", READ_WRITE) & ~INHERIT) != READ_WRITE)
+                throw unsupported("'" + topic + "' is a queue; set its readOnly with `larchmq destination set`");
+            checkFlags(request);
+        } catch (ProtocolException e) {
+            if (isStrict) throw e;
+            session.logRefusal("the options of a createTopic call for '" + topic + "' were not applied", e);
+        }
+    }
+
+    private static void checkFlags(Json request) {
+        if (request.text("topicFilterType").equals("MULTI_TAG"))
+            throw unsupported("a message has one tag; use the filter type SINGLE_TAG");
         if (request.number("topicSysFlag", 0) != 0) throw unsupported("there are no unit topics; leave the flag out");
         if (Boolean.parseBoolean(request.text("order")))
             throw unsupported("a topic's queues never move, so there is no flag 'order'; leave it out");

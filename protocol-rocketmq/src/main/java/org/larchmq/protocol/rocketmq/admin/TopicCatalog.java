@@ -13,11 +13,12 @@ import org.larchmq.routing.GroupTopicNames;
 
 /**
  * Lists the topics and groups that a user may browse. A group exists while it has a subscription or a member, or has been
- * declared. A declaration is stored as the run-time queue count of the group's retry topic.
+ * declared. A declaration is stored as the run-time {@code rocketmq.broadcasting} of the group's retry topic.
  */
 @NullMarked
 public final class TopicCatalog {
     static final String QUEUES = DestinationSettings.ROCKETMQ_QUEUES.name();
+    static final String BROADCASTING = DestinationSettings.ROCKETMQ_BROADCASTING.name();
 
     private final AdminSession session;
 
@@ -40,7 +41,7 @@ public final class TopicCatalog {
         for (TopicSubscription each : session.broker().searchSubscriptions("@")) {
             if (isOfGroup(each) && mayBrowse(each.topic())) groups.add(each.group());
         }
-        for (String topic : session.broker().topicsWithSetting(QUEUES)) {
+        for (String topic : session.broker().topicsWithSetting(BROADCASTING)) {
             if (GroupTopicNames.isRetry(topic) && Topics.isValidName(topic) && mayBrowse(topic))
                 groups.add(GroupTopicNames.ownerOf(topic));
         }
@@ -75,7 +76,7 @@ public final class TopicCatalog {
     }
 
     boolean isDeclared(String group) {
-        return session.broker().topicsWithSetting(QUEUES).contains(Topics.RETRY + group);
+        return session.broker().topicsWithSetting(BROADCASTING).contains(Topics.RETRY + group);
     }
 
     /** All of a group's subscriptions, whoever asks, except that of its retry topic. */

@@ -96,6 +96,10 @@ final class AdminRequests {
         services.clients().heartbeat(this, connection, out, request, heartbeat);
     }
 
+    void checkQueueOptions(Json fields) {
+        topics.checkQueueOptions(fields);
+    }
+
     void unregister(Json fields) {
         services.clients().unregister(this, fields);
     }
@@ -192,7 +196,7 @@ final class AdminRequests {
             case PRODUCER_LIST -> json(Map.of("data", producers()));
             case MESSAGE_QUERY -> found(messages.byKey(fields));
             case MESSAGE_VIEW -> view(topic, fields.number("offset", 0));
-            case BROKER_PROGRESS -> json(offsets.progressOfAll());
+            case BROKER_PROGRESS -> json(offsets.progressOfAll(Boolean.parseBoolean(fields.text("isOrder"))));
             case BROKER_CONFIGURATION ->
                 Result.bytes("", statistics.configuration().getBytes(UTF_8));
             case BROKER_STATUS -> json(statistics.runtime(Command.VERSION));
@@ -213,7 +217,7 @@ final class AdminRequests {
 
     private Result groupConfiguration(String group) {
         return catalog.isVisible(group)
-                ? json(GroupAdmin.configuration(group))
+                ? json(groups.configuration(group))
                 : Result.of(ResponseCode.GROUP_NOT_EXIST, "the group '" + group + "' does not exist");
     }
 

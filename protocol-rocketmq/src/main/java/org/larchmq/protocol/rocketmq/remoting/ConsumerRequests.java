@@ -92,10 +92,7 @@ final class ConsumerRequests {
         String topic = fields.text("topic");
         int queueId = (int) fields.number("queueId", 0);
         switch (request.code()) {
-            case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE -> {
-                if (emulated.serves(group, topic)) emulated.pull(group, topic, Pull.decode(fields), response);
-                else group(group).pull(topic, Pull.decode(fields), response);
-            }
+            case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE -> pull(group, topic, Pull.decode(fields), response);
             case RequestCode.QUERY_CONSUMER_OFFSET -> {
                 boolean mayDefault = !fields.text("setZeroIfNotFound").equals("false");
                 if (emulated.serves(group, topic)) response.succeedWithOffset(emulated.offset(group, topic, queueId));
@@ -128,6 +125,16 @@ final class ConsumerRequests {
                         "request code " + request.code()
                                 + " is not supported; administer and query the broker with the `larchmq` command or its HTTP API");
         }
+    }
+
+    private void pull(String group, String topic, Pull pull, Response response) {
+        if (!emulated.serves(group, topic)) {
+            group(group).pull(topic, pull, response);
+            return;
+        }
+        GroupConsumer known = groups.get(group);
+        if (known != null) known.checkMayBroadcast(Topics.checkName(topic), pull);
+        emulated.pull(group, topic, pull, response);
     }
 
     private GroupConsumer group(String name) {

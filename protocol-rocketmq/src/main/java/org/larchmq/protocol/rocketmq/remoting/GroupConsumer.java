@@ -199,6 +199,7 @@ final class GroupConsumer {
 
     private void readOpened(String topic, Pull pull, Response response) {
         if (isClosed) throw Failures.notRegistered();
+        checkMayBroadcast(topic, pull);
         Filter filter = filterFor(topic, pull);
         if (filter == null) {
             String why = "the subscription has changed since the consumer's last heartbeat";
@@ -208,6 +209,18 @@ final class GroupConsumer {
         } else {
             reader(topic).pull(pull, filter, modeOf(pull), response);
         }
+    }
+
+    /** As in RocketMQ, a pull that states its filter is exempt. */
+    void checkMayBroadcast(String topic, Pull pull) {
+        if (!isBroadcasting() || pull.filter() != null) return;
+        String remedy;
+        if (!session.allowsBroadcasting(topic)) remedy = "set the topic's rocketmq.broadcasting to true";
+        else if (!session.allowsBroadcasting(Topics.RETRY + name)) remedy = "run `mqadmin updateSubGroup` with -d true";
+        else return;
+        String why = "the group '" + name + "' may not broadcast '" + topic + "'; " + remedy;
+        connection.endpoint().refusals().report(connection.route().client(), ErrorCode.AUTHORIZATION, why);
+        throw new ProtocolException(ErrorCode.AUTHORIZATION, why);
     }
 
     private TopicReader.Mode modeOf(Pull pull) {
