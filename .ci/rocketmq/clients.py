@@ -51,9 +51,9 @@ def build() -> None:
     compile_java(HOME / "client", harness.BUILD, ROOT / ".ci/amqp/DrainQueue.java")
 
 
-def check_mqadmin(client: str, address: str) -> None:
+def check_mqadmin(client: str, address: str, sharded: bool = False) -> None:
     """Runs mqadmin's everyday commands against a name server without TLS."""
-    run(*java(HERE / client, "MqAdminCheck"), env=os.environ | {"NAMESRV_ADDR": address})
+    run(*java(HERE / client, "MqAdminCheck"), env=os.environ | {"NAMESRV_ADDR": address, "SHARDED": str(sharded)})
     print("ok: mqadmin of", client, flush=True)
 
 

@@ -29,6 +29,7 @@ import org.apache.rocketmq.tools.command.SubCommand;
 @SuppressWarnings("deprecation")
 public final class MqAdminCheck {
     private static final int TIMEOUT_SECONDS = 60;
+    private static final boolean IS_SHARDED = Boolean.parseBoolean(System.getenv("SHARDED"));
     private static final PrintStream CONSOLE = System.out;
     private static final String SUFFIX = UUID.randomUUID().toString().substring(0, 8);
     private static final String TOPIC = "orders-" + SUFFIX, GROUP = "billing-" + SUFFIX;
@@ -134,7 +135,7 @@ public final class MqAdminCheck {
 
     private void inspectBroker() throws Exception {
         producer.getDefaultMQProducerImpl().getmQClientFactory().sendHeartbeatToAllBrokerWithLock();
-        await("producerConnection -g $group -t $topic", producer.buildMQClientId() + " \\S+ JAVA");
+        await("producerConnection -g $group -t $topic", IS_SHARDED ? "other shards" : producer.buildMQClientId() + " \\S+ JAVA");
         expect("clusterList", "^DefaultCluster " + queue.getBrokerName() + " 0 127.0.0.1:\\d+ ");
         expect("brokerStatus -c DefaultCluster", "msgPutTotalTodayNow ?: [1-9]", "commitLogMaxOffset ?: [1-9]");
         expect("getBrokerConfig -c DefaultCluster", "^brokerClusterName ?= DefaultCluster");

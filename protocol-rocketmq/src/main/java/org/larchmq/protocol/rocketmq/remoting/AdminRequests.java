@@ -241,7 +241,7 @@ final class AdminRequests {
         String group = fields.text("consumerGroup");
         ConnectedClients.Client client = services.clients()
                 .findConsumer(group, fields.text("clientId"))
-                .orElseThrow(() -> notConnected("consumer"));
+                .orElseThrow(() -> unreachable(group, fields.text("clientId")));
         boolean withStacks = Boolean.parseBoolean(fields.text("jstackEnable"));
         Map<String, ?> question = Map.of("consumerGroup", group, "clientId", client.id(), "jstackEnable", withStacks);
         Optional<Command> answer = session.await(
@@ -258,19 +258,23 @@ final class AdminRequests {
 
     private Map<String, List<Object>> producers() {
         session.requireViewer();
+        if (session.hasOtherShards())
+            throw new ProtocolException(ErrorCode.UNSUPPORTED,
+                    "the list would lack the producers that dial other shards; use `larchmq connection list`");
         return services.clients().producersByGroup();
     }
 
     private Result producerConnections(String group) {
         List<Object> connections = producers().get(group);
-        if (connections == null) throw notConnected("producer group");
+        if (connections == null) throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "the producer group is not connected");
         return json(Map.of("connectionSet", connections));
     }
 
-    private static ProtocolException notConnected(String what) {
-        return new ProtocolException(
-                ErrorCode.ILLEGAL_STATE,
-                "the " + what + " is not connected here; with several shards, ask a broker of the shard that it dials");
+    private ProtocolException unreachable(String group, String clientId) {
+        boolean isMember = session.members(group).stream().anyMatch(each -> each.clientId().equals(clientId));
+        return new ProtocolException(ErrorCode.ILLEGAL_STATE, isMember
+                ? "the consumer dials another shard; give the tool the name server address that the consumer uses"
+                : "the consumer is not connected; `mqadmin consumerConnection` lists those that are");
     }
 
     /** The offset message id of a message holds its position, but not its topic. */
