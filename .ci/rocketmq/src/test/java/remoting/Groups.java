@@ -141,6 +141,16 @@ final class Groups extends Fixture {
         fromFirst.expectExactly(numbered(queues, 0, 20));
     }
 
+    @Scenario(slow = true)
+    void broadcastingMemberFollowsAReset() throws Exception {
+        List<MessageQueue> queues = createTopic(2);
+        List<String> sent = fill(queues, 0, 5);
+        Member member = member().broadcasting(topic).start().expectExactly(sent);
+        member.consumer.getOffsetStore().persistAll(Set.copyOf(queues));
+        api().invokeBrokerToResetOffset(brokerAddress(), topic, group, 1, true, DEADLINE_MILLIS);
+        member.expectExactly(concat(sent, sent));
+    }
+
     @Scenario
     void broadcastingMemberStartsAtATime() throws Exception {
         List<MessageQueue> queues = createTopic(2);

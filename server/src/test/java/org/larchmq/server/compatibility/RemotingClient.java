@@ -60,14 +60,23 @@ final class RemotingClient implements AutoCloseable {
     }
 
     void subscribe(String type, String expression) throws IOException {
+        heartbeat("fixture", "CLUSTERING", type, expression);
+    }
+
+    void broadcastAs(String clientId) throws IOException {
+        heartbeat(clientId, "BROADCASTING", "TAG", "*");
+    }
+
+    private void heartbeat(String clientId, String model, String type, String expression) throws IOException {
         var consumer = Json.of(
+                "messageModel", model,
                 "groupName",
                 group,
                 "consumeFromWhere",
                 "CONSUME_FROM_FIRST_OFFSET",
                 "subscriptionDataSet",
                 List.of(Json.of("topic", topic, "expressionType", type, "subString", expression)));
-        call(HEARTBEAT, Json.text(Json.of("clientID", "fixture", "consumerDataSet", List.of(consumer))))
+        call(HEARTBEAT, Json.text(Json.of("clientID", clientId, "consumerDataSet", List.of(consumer))))
                 .requireSuccess();
     }
 

@@ -9,7 +9,9 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -28,7 +30,8 @@ class RocketMqToolsTest {
     private static final int SEND = 10, QUERY = 12, UPDATE_TOPIC = 17, CONFIGURATION = 26, STATUS = 28, ROUTE = 105;
     private static final int UPDATE_GROUP = 200, TOPIC_STATUS = 202, TOPICS = 206, DELETE_GROUP = 207, PROGRESS = 208;
     private static final int DELETE_TOPIC = 215, RESET = 222, TOPIC_GROUPS = 300, CONSUMER_STATUS = 307;
-    private static final int ASSIGNMENT = 400, CONSUME_MODE = 401;
+    private static final int ASSIGNMENT = 400, CONSUME_MODE = 401, PRODUCER_CONNECTIONS = 204, PRODUCERS = 328;
+    private static final int GROUP_CONFIGURATION = 352, BROKER_PROGRESS = 317;
     private static final String OPEN_PORT = "rocketmq.port=0";
 
     private static AdministeredBroker broker;
@@ -85,7 +88,84 @@ class RocketMqToolsTest {
         String options = Json.text(Json.of("groupName", name, "retryMaxTimes", 3));
         assertThatThrownBy(() -> client.call(UPDATE_GROUP, options).requireSuccess())
                 .hasMessageContaining("redelivery.maxDeliveries");
+        assertRefused("one tag", UPDATE_TOPIC, "topicFilterType", "MULTI_TAG");
+        assertRefused("is a queue", UPDATE_TOPIC, "topic", "%QUEUE%" + name, "perm", 4);
+        for (String option : List.of("consumeTimeoutMinute", "whichBrokerWhenConsumeSlowly"))
+            assertThatThrownBy(() -> updateGroup(option, 2)).hasMessageContaining(option);
         assertThat(call(TOPICS)).doesNotContain(name);
+    }
+
+    private void updateGroup(String option, Object value) throws IOException {
+        client.call(UPDATE_GROUP, Json.text(Json.of("groupName", name, option, value))).requireSuccess();
+    }
+
+    @Test
+    void aManagerDecidesWhetherAGroupMayBroadcast() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC);
+        client.broadcastAs("screen");
+        for (String body : List.of("a", "b")) client.send(body, "tag");
+        updateGroup("consumeBroadcastEnable", false);
+        assertThat(client.pull().body()).isEqualTo("a");
+
+        broker.call("permission grant", "role", "loopback", "permissions", "all", "pattern", "#");
+        try {
+            updateGroup("consumeBroadcastEnable", false);
+            assertThat(call(GROUP_CONFIGURATION, "group", name)).contains("\"consumeBroadcastEnable\":false");
+            assertThatThrownBy(client::pull).hasMessageContaining("-d true");
+            updateGroup("consumeBroadcastEnable", true);
+            assertThat(client.pull().body()).isEqualTo("b");
+        } finally {
+            broker.call("permission revoke", "role", "loopback", "permissions", "all", "pattern", "#");
+        }
+    }
+
+    @Test
+    void aResetMovesEveryBroadcastingConsumer() throws Exception {
+        grant("all");
+        call(UPDATE_TOPIC, "writeQueueNums", 1);
+        client.send("a", "tag");
+        try (var first = connectTo(broker);
+                var second = connectTo(broker)) {
+            List<FutureTask<String>> replays = new ArrayList<>();
+            for (RemotingClient consumer : List.of(first, second)) {
+                consumer.broadcastAs("screen" + replays.size());
+                consumer.pull();
+                var replay = new FutureTask<>(() -> consumer.pull().body());
+                new Thread(replay).start();
+                replays.add(replay);
+            }
+            assertRefused("outside", RESET, "group", name, "queueId", 0, "offset", 2);
+            call(RESET, "group", name, "timestamp", 0);
+            for (var replay : replays) assertThat(replay.get()).isEqualTo("a");
+        }
+        assertThat(broker.items("subscription list", "destination", "topic://" + name)).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void aResetThatABroadcastingConsumerMissesIsRefusedAndDropped() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC, "writeQueueNums", 1);
+        client.broadcastAs("stalled");
+        client.send("a", "tag");
+        assertRefused("[stalled]", RESET, "group", name, "timestamp", -1, "isForce", true);
+        assertThat(client.pull().body()).isEqualTo("a");
+    }
+
+    private RemotingClient connectTo(AdministeredBroker entrance) throws IOException {
+        return new RemotingClient(entrance.protocolPort("rocketmq.port"), name, name);
+    }
+
+    @Test
+    void aSeekStartsAtTheMessageWithTheProducersIdAndNotAtOneThatMentionsIt() throws IOException {
+        grant("all");
+        createBacklog(broker, 0);
+        for (String property : List.of("KEYS\1ID:7F00AB", "UNIQ_KEY\0017F00AB", "KEYS\1later"))
+            call(SEND, "properties", property + "\2");
+        call(RESET, "group", name, "timestamp", -1, "isForce", true);
+        broker.call("seek", "destination", "topic://" + name, "subscription", name + "@" + name, "to", "ID:7F00AB");
+        assertThat(broker.unsettled("topic://" + name)).isEqualTo(2);
     }
 
     @Test
@@ -93,7 +173,10 @@ class RocketMqToolsTest {
         assertThatThrownBy(() -> setMode("a", "POP")).hasMessageContaining("'manage'");
         grant("all");
         assertThatThrownBy(() -> setMode("a", "POP")).hasMessageContaining("does not exist");
-        call(UPDATE_TOPIC, "writeQueueNums", 1);
+        call(UPDATE_TOPIC, "writeQueueNums", 4);
+        var sharing = Json.of("topic", name, "consumerGroup", "d", "mode", "POP", "popShareQueueNum", 1);
+        assertThatThrownBy(() -> client.call(CONSUME_MODE, Json.text(sharing)).requireSuccess())
+                .hasMessageContaining("reads all queues");
         switchModes(broker);
     }
 
@@ -173,6 +256,8 @@ class RocketMqToolsTest {
         grant("browse");
         assertThat(call(TOPICS)).contains("\"" + name, "%RETRY%" + name);
         assertThat(call(PROGRESS, "topic", "")).contains("\"brokerOffset\":1");
+        assertThat(call(BROKER_PROGRESS)).contains(name);
+        assertThat(call(BROKER_PROGRESS, "isOrder", true)).doesNotContain(name);
         assertThat(call(QUERY, "key", "key")).contains("body0");
         assertRefused("0 messages", QUERY, "key", "key", "endTimestamp", 1);
         for (int code : List.of(STATUS, CONFIGURATION, CONSUMER_STATUS)) assertRefused("'viewer'", code);
@@ -219,6 +304,13 @@ class RocketMqToolsTest {
                 client = new RemotingClient(entrance.protocolPort("rocketmq.port"), name, name);
                 administerPartitions(main);
             }
+            try (var consumer = connectTo(follower)) {
+                consumer.broadcastAs("screen");
+                assertRefused("another shard", CONSUMER_STATUS, "clientId", "screen");
+                assertRefused("is not connected", CONSUMER_STATUS, "clientId", "absent");
+                assertRefused("another shard", RESET, "group", name, "timestamp", 0);
+            }
+            for (int code : List.of(PRODUCER_CONNECTIONS, PRODUCERS)) assertRefused("larchmq connection list", code);
         }
     }
 

@@ -5,7 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Permission;
@@ -25,15 +27,25 @@ public final class OffsetAdmin {
     private final AdminSession session;
     private final TopicCatalog catalog;
     private final String brokerName;
+    private final BiConsumer<List<GroupMember>, Targets> resetBroadcasters;
+
+    /**
+     * Where a reset moves a group.
+     *
+     * @param offsets by queue
+     * @param maySkip false if it only moves back
+     */
+    public record Targets(String group, String topic, Map<Integer, Long> offsets, boolean maySkip) {}
 
     private record Progress(Map<String, ?> json, long lag) {}
 
     private record Move(int queue, long from, long to) {}
 
-    public OffsetAdmin(AdminSession session, TopicCatalog catalog, String brokerName) {
+    public OffsetAdmin(AdminSession session, TopicCatalog catalog, String brokerName, BiConsumer<List<GroupMember>, Targets> resetBroadcasters) {
         this.session = session;
         this.catalog = catalog;
         this.brokerName = brokerName;
+this.resetBroadcasters = resetBroadcasters;
     }
 
     /** A group's progress in the topics that the request names, else in all of its topics that the user may browse. */
@@ -105,16 +117,17 @@ public final class OffsetAdmin {
         String group = request.text("group");
         String subscription = Topics.subscription(group, topic);
         session.require(Permission.MANAGE, topic);
-        if (session.members(group).stream().anyMatch(GroupMember::isBroadcasting))
-            throw new ProtocolException(
-                    ErrorCode.UNSUPPORTED, "broadcasting consumers store their own offsets; reset them in the clients");
+        List<GroupMember> members = session.members(group);
+        if (members.stream().anyMatch(GroupMember::isBroadcasting)) return resetBroadcasting(topic, members, request);
         // a misspelt name would create a group that keeps every message
         if (catalog.subscriptions(group).isEmpty() && !catalog.isDeclared(group))
             throw new ProtocolException(
                     ErrorCode.SUBSCRIPTION_UNKNOWN,
-                    "the group '" + group + "' does not exist; create it with `mqadmin updateSubGroup`");
+                    "the group '" + group + "' does not exist; create it with `mqadmin updateSubGroup`, or if it"
+                            + " broadcasts, start its consumers");
+        List<Range> ranges = session.ranges(topic, subscription);
         QueueTable table = new QueueTable(brokerName);
-        for (Move move : plan(topic, subscription, request)) {
+        for (Move move : plan(ranges, targets(topic, subscription, ranges, request))) {
             var commit = new PositionRequest.Commit(
                     topic, subscription, move.queue, move.to, PositionRequest.CommitMode.RESET);
             table.put(topic, move.queue, ((PositionAnswer.At) session.positions(commit)).offset());
@@ -122,25 +135,57 @@ public final class OffsetAdmin {
         return Map.of("offsetTable", table.toJson());
     }
 
-    /** Moves backwards come first: they may be refused, and then no message has been skipped. */
-    private List<Move> plan(String topic, String subscription, Json request) {
-        List<Range> ranges = session.ranges(topic, subscription);
+    private Map<String, ?> resetBroadcasting(String topic, List<GroupMember> members, Json request) {
+        List<GroupMember> readers = members.stream().filter(member -> member.subscribesTo(topic)).toList();
+        if (readers.isEmpty() || !readers.stream().allMatch(GroupMember::isBroadcasting))
+            throw new ProtocolException(ErrorCode.UNSUPPORTED,
+                    "the group broadcasts, so it needs running subscribers of '" + topic + "' that all broadcast;"
+                            + " see `mqadmin consumerConnection`");
+        var queues = (PositionAnswer.Queues) session.positions(new PositionRequest.Describe(topic, ""));
+        if (!queues.isRetained())
+            throw new ProtocolException(ErrorCode.UNSUPPORTED, "'" + topic + "' retains no messages; set its retention.time");
+        Targets targets = targets(topic, "", queues.ranges(), request);
+        QueueTable table = new QueueTable(brokerName);
+        targets.offsets.forEach((queue, offset) -> {
+            Range range = queues.ranges().get(queue);
+            if (namesOffset(request) && (offset < range.min() || offset > range.max()))
+                throw new ProtocolException(ErrorCode.ILLEGAL_STATE,
+                        "the offset is outside the queue; name one from " + range.min() + " to " + range.max());
+            table.put(topic, queue, offset);
+        });
+        resetBroadcasters.accept(readers, targets);
+        return Map.of("offsetTable", table.toJson());
+    }
+
+    private static boolean namesOffset(Json request) {
+        return request.number("queueId", -1) >= 0 && request.number("offset", -1) >= 0;
+    }
+
+    private Targets targets(String topic, String subscription, List<Range> ranges, Json request) {
+        String group = request.text("group");
         long only = request.number("queueId", -1);
-        long offset = request.number("offset", -1);
         if (only >= ranges.size())
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE, "there is no queue " + only + "; name one below " + ranges.size());
-        if (only >= 0 && offset >= 0) return List.of(new Move((int) only, offsetOf(ranges.get((int) only)), offset));
+        if (namesOffset(request)) return new Targets(group, topic, Map.of((int) only, request.number("offset", 0)), true);
         if (request.text("timestamp").isEmpty()) throw ProtocolException.malformed("a reset needs a timestamp");
         long timeMillis = request.number("timestamp", 0);
-        boolean maySkip = only >= 0 || Boolean.parseBoolean(request.text("isForce"));
-        List<Move> moves = new ArrayList<>();
+        Map<Integer, Long> offsets = new TreeMap<>();
         for (int queue = 0; queue < ranges.size(); queue++) {
             if (only >= 0 && queue != only) continue;
-            Range range = ranges.get(queue);
-            long to = timeMillis < 0 ? range.max() : session.offsetAt(topic, subscription, queue, timeMillis);
-            moves.add(new Move(queue, offsetOf(range), maySkip ? to : Math.min(to, offsetOf(range))));
+            long end = ranges.get(queue).max();
+            offsets.put(queue, timeMillis < 0 ? end : session.offsetAt(topic, subscription, queue, timeMillis));
         }
+        return new Targets(group, topic, offsets, only >= 0 || Boolean.parseBoolean(request.text("isForce")));
+    }
+
+    /** Moves backwards come first: they may be refused, and then no message has been skipped. */
+    private static List<Move> plan(List<Range> ranges, Targets targets) {
+        List<Move> moves = new ArrayList<>();
+        targets.offsets.forEach((queue, to) -> {
+            long from = offsetOf(ranges.get(queue));
+            moves.add(new Move(queue, from, targets.maySkip ? to : Math.min(to, from)));
+        });
         moves.sort(Comparator.comparingLong(move -> move.to - move.from));
         return moves;
     }

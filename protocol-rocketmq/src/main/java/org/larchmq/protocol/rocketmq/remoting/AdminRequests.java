@@ -84,7 +84,7 @@ final class AdminRequests {
         this.catalog = new TopicCatalog(session);
         this.topics = new TopicAdmin(session, catalog, brokerName);
         this.groups = new GroupAdmin(session, catalog);
-        this.offsets = new OffsetAdmin(session, catalog, brokerName);
+        this.offsets = new OffsetAdmin(session, catalog, brokerName, (members, targets) -> BroadcastReset.run(services.clients(), members, targets));
         this.statistics = new BrokerStatistics(session, brokerName);
         this.messages = new MessageQueries(
                 session,
@@ -92,8 +92,8 @@ final class AdminRequests {
                         topic, queue, message, connection.route().dialled()));
     }
 
-    void heartbeat(Command request, Heartbeat heartbeat) {
-        services.clients().heartbeat(this, connection, out, request, heartbeat);
+    void heartbeat(Command request, Heartbeat heartbeat, ConsumerRequests consumers) {
+        services.clients().heartbeat(this, connection, out, consumers, request, heartbeat);
     }
 
     void checkQueueOptions(Json fields) {

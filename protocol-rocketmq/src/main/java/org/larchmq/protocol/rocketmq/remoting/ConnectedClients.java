@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.GroupMember;
 import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.rocketmq.client.Heartbeat;
 import org.larchmq.protocol.rocketmq.message.Json;
@@ -19,19 +20,24 @@ import org.larchmq.protocol.rocketmq.message.Json;
 final class ConnectedClients {
     private final Map<Object, Client> bySession = new ConcurrentHashMap<>();
 
-    /** @param out confined to the connection's event loop */
+    /** Its writer and consumers are confined to the connection's event loop. */
     record Client(
             EdgeConnection connection,
             CommandWriter out,
+ConsumerRequests consumers,
             String id,
             String language,
             int version,
             long heartbeatMillis,
             Set<String> producerGroups,
             Set<String> consumerGroups) {
+String address() {
+return NetUtil.toSocketAddressString(connection.route().client());
+}
+
         /** Has the fields of both RocketMQ's Connection and its ProducerInfo. */
         Map<String, ?> describe() {
-            String address = NetUtil.toSocketAddressString(connection.route().client());
+String address = address();
             return Map.ofEntries(
                     Map.entry("clientId", id),
                     Map.entry("clientAddr", address),
@@ -42,10 +48,11 @@ final class ConnectedClients {
         }
     }
 
-    void heartbeat(Object session, EdgeConnection connection, CommandWriter out, Command request, Heartbeat heartbeat) {
+    void heartbeat(Object session, EdgeConnection connection, CommandWriter out, ConsumerRequests consumers, Command request, Heartbeat heartbeat) {
         var client = new Client(
                 connection,
                 out,
+consumers,
                 heartbeat.clientId(),
                 request.language(),
                 request.version(),
@@ -72,6 +79,13 @@ final class ConnectedClients {
         return bySession.values().stream()
                 .filter(client -> client.id.equals(clientId) && client.consumerGroups.contains(group))
                 .max(Comparator.comparingLong(Client::heartbeatMillis));
+    }
+
+    Optional<Client> findMember(String group, GroupMember member) {
+        return bySession.values().stream()
+                .filter(client -> client.id.equals(member.clientId()) && client.consumerGroups.contains(group))
+                .filter(client -> client.address().equals(member.address()))
+                .findAny();
     }
 
     Map<String, List<Object>> producersByGroup() {

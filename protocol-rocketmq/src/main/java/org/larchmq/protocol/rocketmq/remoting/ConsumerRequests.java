@@ -137,6 +137,11 @@ final class ConsumerRequests {
         emulated.pull(group, topic, pull, response);
     }
 
+    void reset(String group, String topic, BroadcastReset reset) {
+        GroupConsumer known = groups.get(group);
+        if (known != null) known.reset(topic, reset);
+    }
+
     private GroupConsumer group(String name) {
         GroupConsumer known = groups.get(name);
         if (known != null) return known;

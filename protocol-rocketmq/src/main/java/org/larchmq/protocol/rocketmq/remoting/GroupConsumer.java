@@ -250,6 +250,11 @@ final class GroupConsumer {
         return reader.broadcastStart(queueId);
     }
 
+    void reset(String topic, BroadcastReset reset) {
+        TopicReader reader = readers.get(topic);
+        if (reader != null) reader.reset(reset);
+    }
+
     void commit(String topic, int queueId, long offset, Response response) {
         if (isBroadcasting() || isTool())
             throw new ProtocolException(

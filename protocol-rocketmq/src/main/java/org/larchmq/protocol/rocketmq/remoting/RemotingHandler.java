@@ -142,7 +142,7 @@ session.admin.dispatch(request, response);
     private static void heartbeat(UserSession session, Command request, Response response) {
         Json body = Json.parse(request.body());
         Heartbeat heartbeat = Heartbeat.decode(body);
-        session.admin.heartbeat(request, heartbeat);
+        session.admin.heartbeat(request, heartbeat, session.consumers);
         heartbeat.producerGroups().forEach(group -> session.producers.register(group, true));
         if (Boolean.parseBoolean(body.text("withoutSub"))) response.succeed(Map.of("IS_SUB_CHANGE", true));
         else session.consumers.heartbeat(heartbeat, request, response);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.PositionAnswer;
@@ -60,6 +61,11 @@ final class TopicReader {
     private final Runnable offsetMoved;
     private final Map<PullReply, Pull> pending = new HashMap<>();
     private final BroadcastStarts broadcastStarts = new BroadcastStarts();
+
+    /** By queue: where a reset has sent a broadcasting push consumer, until its next pull. */
+    private final Map<Integer, Long> resetTo = new HashMap<>(0);
+
+    private @Nullable BroadcastReset reset;
     private Filter lastFilter = new Filter(Filter.Type.TAG, "");
     private String lastSelector = "";
     private long filterBytes;
@@ -86,6 +92,7 @@ final class TopicReader {
     }
 
     void pull(Pull pull, Filter filter, Mode mode, PullReply reply) {
+        if (reset != null && redirectForReset(reset.take(pull), pull, mode, reply)) return;
         if (mode == Mode.BROADCAST_FROM_END && broadcastStarts.isUnstarted(pull.queueId())) {
             if (broadcastStarts.isAdded(pull.queueId(), session.queueMap(topic))) {
                 startAtOldest(pull.queueId(), reply);
@@ -124,6 +131,31 @@ final class TopicReader {
                         refuse(Failures.refusal(e), reply);
                     }
                 });
+    }
+
+    void reset(BroadcastReset next) {
+        reset = next;
+        restartPulls();
+    }
+
+    /**
+     * A push consumer drops its buffer and takes the queue again. Client 4.9 then reads its former offset from its file, so that pull
+     * is redirected too. Returns whether the pull has been answered.
+     */
+    private boolean redirectForReset(long target, Pull pull, Mode mode, PullReply reply) {
+        if (target != BroadcastReset.NO_MOVE) {
+            broadcastStarts.started(pull.queueId());
+            reply.pulled(Status.OFFSET_MOVED, target, 0, target, List.of());
+            if (!mode.isPolled()) {
+                resetTo.put(pull.queueId(), target);
+                offsetMoved.run();
+            }
+            return true;
+        }
+        Long expected = resetTo.remove(pull.queueId());
+        if (expected == null || expected == pull.offset()) return false;
+        reply.pulled(Status.SKIPPED, expected, 0, expected, List.of());
+        return true;
     }
 
     private String selectorOf(Filter filter) {
