@@ -165,7 +165,7 @@ class ReplayOperationsTest {
             }
         }
         assertThat(refused("seek orders --yes")).contains("--to");
-        assertThat(refused("seek orders --yes --to ID:x")).contains("not a position", "beginning");
+        assertThat(refused("seek orders --yes --to ID:")).contains("not a position", "beginning");
         assertThat(refused("seek orders --yes --to 2001-01-01T00:00:00Z")).contains("outside the retained range");
         assertThat(refused("seek archive --yes --to beginning")).contains("no retention", "retention.time");
         assertThat(refused("seek topic://prices --yes --to beginning")).contains("name a durable subscription");
