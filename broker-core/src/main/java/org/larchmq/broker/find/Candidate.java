@@ -27,7 +27,7 @@ record Candidate(
         boolean isHalf,
         long producerId,
         long sequence,
- @Nullable String foreignId) {
+        @Nullable String foreignId) {
     static Candidate of(long physicalOffset, int entryBytes, byte type, ByteBuffer payload) {
         StoredPayload stored = StoredPayload.of(payload);
         MessageRef message = stored.message();
@@ -42,6 +42,7 @@ record Candidate(
                 isCopy ? 0 : stored.transactionId(),
                 type == HalfEntry.HALF_STORED.number(),
                 message.producerId(),
-                message.sequence(), OptionalHeaders.foreignId(message.buffer(), message.at()));
+                message.sequence(),
+                OptionalHeaders.foreignId(message.buffer(), message.at()));
     }
 }

@@ -79,7 +79,7 @@ public final class Finder {
 
     /** Finds the first retained copy of a message in a destination. */
     public CompletableFuture<Optional<Retained>> findRetained(Destination destination, String id) {
- SearchKey key = new SearchKey(id);
+        SearchKey key = new SearchKey(id);
         List<Retained> copies = new ArrayList<>();
         Search.Collector collector = new Search.Collector() {
             @Override

@@ -81,7 +81,8 @@ public final class Positions {
 
     /** See {@link DestinationSettings#ROCKETMQ_BROADCASTING}. */
     public boolean allowsBroadcasting(String topic) {
-        return !policy.isSet(DestinationSettings.ROCKETMQ_BROADCASTING) || policy.of(true, topic, DestinationSettings.ROCKETMQ_BROADCASTING);
+        return !policy.isSet(DestinationSettings.ROCKETMQ_BROADCASTING)
+                || policy.of(true, topic, DestinationSettings.ROCKETMQ_BROADCASTING);
     }
 
     public QueueAssigner assigner() {

@@ -69,7 +69,8 @@ final class RemotingClient implements AutoCloseable {
 
     private void heartbeat(String clientId, String model, String type, String expression) throws IOException {
         var consumer = Json.of(
-                "messageModel", model,
+                "messageModel",
+                model,
                 "groupName",
                 group,
                 "consumeFromWhere",

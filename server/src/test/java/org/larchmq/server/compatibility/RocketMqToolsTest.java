@@ -96,7 +96,8 @@ class RocketMqToolsTest {
     }
 
     private void updateGroup(String option, Object value) throws IOException {
-        client.call(UPDATE_GROUP, Json.text(Json.of("groupName", name, option, value))).requireSuccess();
+        client.call(UPDATE_GROUP, Json.text(Json.of("groupName", name, option, value)))
+                .requireSuccess();
     }
 
     @Test
@@ -139,7 +140,8 @@ class RocketMqToolsTest {
             call(RESET, "group", name, "timestamp", 0);
             for (var replay : replays) assertThat(replay.get()).isEqualTo("a");
         }
-        assertThat(broker.items("subscription list", "destination", "topic://" + name)).isEmpty();
+        assertThat(broker.items("subscription list", "destination", "topic://" + name))
+                .isEmpty();
     }
 
     @Test

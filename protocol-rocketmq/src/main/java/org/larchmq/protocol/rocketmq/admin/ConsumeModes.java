@@ -35,7 +35,8 @@ public final class ConsumeModes {
                     ErrorCode.INVALID_DESTINATION, "the topic '" + topic + "' does not exist; create it first");
         long shared = request.number("popShareQueueNum", 0);
         if (mode.equals("POP") && shared > 0 && shared < session.layout(topic).readQueues() - 1)
-            throw new ProtocolException(ErrorCode.UNSUPPORTED,
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED,
                     "every POP consumer reads all queues; leave out the number of shared queues (mqadmin: -q)");
         update(session.broker(), topic, group, mode.equals("POP"));
         return mode;

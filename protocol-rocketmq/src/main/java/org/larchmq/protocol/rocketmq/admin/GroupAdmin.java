@@ -55,7 +55,8 @@ public final class GroupAdmin {
     }
 
     public Map<String, ?> configuration(String group) {
-        Map<String, Object> options = new TreeMap<>(Map.of("groupName", group, "consumeBroadcastEnable", session.mayBroadcast(group)));
+        Map<String, Object> options =
+                new TreeMap<>(Map.of("groupName", group, "consumeBroadcastEnable", session.mayBroadcast(group)));
         FIXED_OPTIONS.forEach(option -> options.put(option.name, option.value));
         return options;
     }
@@ -70,7 +71,7 @@ public final class GroupAdmin {
     public String declare(Json options) {
         String retryTopic = Topics.checkName(Topics.RETRY + Topics.checkName(options.text("groupName")));
         for (Option option : FIXED_OPTIONS) {
-if (!option.accepts(options.text(option.name)))
+            if (!option.accepts(options.text(option.name)))
                 throw unsupported("a group's " + option.name + " is always " + option.value + "; " + option.remedy);
         }
         Map<String, Object> policy = options.object("groupRetryPolicy").fields();
@@ -80,7 +81,8 @@ if (!option.accepts(options.text(option.name)))
                 || !options.objects("subscriptionDataSet").isEmpty())
             throw unsupported("a group has no attributes or preset subscriptions; leave them out");
         boolean mayBroadcast = !options.text("consumeBroadcastEnable").equals("false");
-        if (session.may(Permission.MANAGE, retryTopic) && session.layout(retryTopic).supportsPositions()) {
+        if (session.may(Permission.MANAGE, retryTopic)
+                && session.layout(retryTopic).supportsPositions()) {
             session.broker().set(retryTopic, TopicCatalog.BROADCASTING, Boolean.toString(mayBroadcast));
             return "declared, with consumeBroadcastEnable " + mayBroadcast;
         }

@@ -41,11 +41,15 @@ public final class OffsetAdmin {
 
     private record Move(int queue, long from, long to) {}
 
-    public OffsetAdmin(AdminSession session, TopicCatalog catalog, String brokerName, BiConsumer<List<GroupMember>, Targets> resetBroadcasters) {
+    public OffsetAdmin(
+            AdminSession session,
+            TopicCatalog catalog,
+            String brokerName,
+            BiConsumer<List<GroupMember>, Targets> resetBroadcasters) {
         this.session = session;
         this.catalog = catalog;
         this.brokerName = brokerName;
-this.resetBroadcasters = resetBroadcasters;
+        this.resetBroadcasters = resetBroadcasters;
     }
 
     /** A group's progress in the topics that the request names, else in all of its topics that the user may browse. */
@@ -136,20 +140,24 @@ this.resetBroadcasters = resetBroadcasters;
     }
 
     private Map<String, ?> resetBroadcasting(String topic, List<GroupMember> members, Json request) {
-        List<GroupMember> readers = members.stream().filter(member -> member.subscribesTo(topic)).toList();
+        List<GroupMember> readers =
+                members.stream().filter(member -> member.subscribesTo(topic)).toList();
         if (readers.isEmpty() || !readers.stream().allMatch(GroupMember::isBroadcasting))
-            throw new ProtocolException(ErrorCode.UNSUPPORTED,
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED,
                     "the group broadcasts, so it needs running subscribers of '" + topic + "' that all broadcast;"
                             + " see `mqadmin consumerConnection`");
         var queues = (PositionAnswer.Queues) session.positions(new PositionRequest.Describe(topic, ""));
         if (!queues.isRetained())
-            throw new ProtocolException(ErrorCode.UNSUPPORTED, "'" + topic + "' retains no messages; set its retention.time");
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED, "'" + topic + "' retains no messages; set its retention.time");
         Targets targets = targets(topic, "", queues.ranges(), request);
         QueueTable table = new QueueTable(brokerName);
         targets.offsets.forEach((queue, offset) -> {
             Range range = queues.ranges().get(queue);
             if (namesOffset(request) && (offset < range.min() || offset > range.max()))
-                throw new ProtocolException(ErrorCode.ILLEGAL_STATE,
+                throw new ProtocolException(
+                        ErrorCode.ILLEGAL_STATE,
                         "the offset is outside the queue; name one from " + range.min() + " to " + range.max());
             table.put(topic, queue, offset);
         });
@@ -167,7 +175,8 @@ this.resetBroadcasters = resetBroadcasters;
         if (only >= ranges.size())
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE, "there is no queue " + only + "; name one below " + ranges.size());
-        if (namesOffset(request)) return new Targets(group, topic, Map.of((int) only, request.number("offset", 0)), true);
+        if (namesOffset(request))
+            return new Targets(group, topic, Map.of((int) only, request.number("offset", 0)), true);
         if (request.text("timestamp").isEmpty()) throw ProtocolException.malformed("a reset needs a timestamp");
         long timeMillis = request.number("timestamp", 0);
         Map<Integer, Long> offsets = new TreeMap<>();

@@ -84,7 +84,11 @@ final class AdminRequests {
         this.catalog = new TopicCatalog(session);
         this.topics = new TopicAdmin(session, catalog, brokerName);
         this.groups = new GroupAdmin(session, catalog);
-        this.offsets = new OffsetAdmin(session, catalog, brokerName, (members, targets) -> BroadcastReset.run(services.clients(), members, targets));
+        this.offsets = new OffsetAdmin(
+                session,
+                catalog,
+                brokerName,
+                (members, targets) -> BroadcastReset.run(services.clients(), members, targets));
         this.statistics = new BrokerStatistics(session, brokerName);
         this.messages = new MessageQueries(
                 session,
@@ -259,22 +263,27 @@ final class AdminRequests {
     private Map<String, List<Object>> producers() {
         session.requireViewer();
         if (session.hasOtherShards())
-            throw new ProtocolException(ErrorCode.UNSUPPORTED,
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED,
                     "the list would lack the producers that dial other shards; use `larchmq connection list`");
         return services.clients().producersByGroup();
     }
 
     private Result producerConnections(String group) {
         List<Object> connections = producers().get(group);
-        if (connections == null) throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "the producer group is not connected");
+        if (connections == null)
+            throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "the producer group is not connected");
         return json(Map.of("connectionSet", connections));
     }
 
     private ProtocolException unreachable(String group, String clientId) {
-        boolean isMember = session.members(group).stream().anyMatch(each -> each.clientId().equals(clientId));
-        return new ProtocolException(ErrorCode.ILLEGAL_STATE, isMember
-                ? "the consumer dials another shard; give the tool the name server address that the consumer uses"
-                : "the consumer is not connected; `mqadmin consumerConnection` lists those that are");
+        boolean isMember =
+                session.members(group).stream().anyMatch(each -> each.clientId().equals(clientId));
+        return new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
+                isMember
+                        ? "the consumer dials another shard; give the tool the name server address that the consumer uses"
+                        : "the consumer is not connected; `mqadmin consumerConnection` lists those that are");
     }
 
     /** The offset message id of a message holds its position, but not its topic. */

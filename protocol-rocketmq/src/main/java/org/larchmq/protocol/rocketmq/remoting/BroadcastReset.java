@@ -57,8 +57,10 @@ final class BroadcastReset {
     }
 
     private static ProtocolException unreachable(GroupMember member) {
-        return new ProtocolException(ErrorCode.UNSUPPORTED,
-                "nothing was reset, because the broadcasting consumer '" + member.clientId() + "' has just left or dials"
+        return new ProtocolException(
+                ErrorCode.UNSUPPORTED,
+                "nothing was reset, because the broadcasting consumer '" + member.clientId()
+                        + "' has just left or dials"
                         + " another shard; give the tool and all the group's consumers addresses of the same shard");
     }
 
@@ -70,7 +72,8 @@ final class BroadcastReset {
                 late.add(each.getKey());
         }
         if (late.isEmpty()) return;
-        throw new ProtocolException(ErrorCode.ILLEGAL_STATE,
+        throw new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
                 "the broadcasting consumers " + late + " did not pull every queue within " + TIMEOUT_SECONDS
                         + " s, and only the pulled queues were reset; repeat the request, or first restart them");
     }

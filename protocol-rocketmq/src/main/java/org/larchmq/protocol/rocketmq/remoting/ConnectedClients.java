@@ -24,20 +24,20 @@ final class ConnectedClients {
     record Client(
             EdgeConnection connection,
             CommandWriter out,
-ConsumerRequests consumers,
+            ConsumerRequests consumers,
             String id,
             String language,
             int version,
             long heartbeatMillis,
             Set<String> producerGroups,
             Set<String> consumerGroups) {
-String address() {
-return NetUtil.toSocketAddressString(connection.route().client());
-}
+        String address() {
+            return NetUtil.toSocketAddressString(connection.route().client());
+        }
 
         /** Has the fields of both RocketMQ's Connection and its ProducerInfo. */
         Map<String, ?> describe() {
-String address = address();
+            String address = address();
             return Map.ofEntries(
                     Map.entry("clientId", id),
                     Map.entry("clientAddr", address),
@@ -48,11 +48,17 @@ String address = address();
         }
     }
 
-    void heartbeat(Object session, EdgeConnection connection, CommandWriter out, ConsumerRequests consumers, Command request, Heartbeat heartbeat) {
+    void heartbeat(
+            Object session,
+            EdgeConnection connection,
+            CommandWriter out,
+            ConsumerRequests consumers,
+            Command request,
+            Heartbeat heartbeat) {
         var client = new Client(
                 connection,
                 out,
-consumers,
+                consumers,
                 heartbeat.clientId(),
                 request.language(),
                 request.version(),

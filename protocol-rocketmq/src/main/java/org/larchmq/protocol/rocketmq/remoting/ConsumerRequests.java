@@ -92,7 +92,8 @@ final class ConsumerRequests {
         String topic = fields.text("topic");
         int queueId = (int) fields.number("queueId", 0);
         switch (request.code()) {
-            case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE -> pull(group, topic, Pull.decode(fields), response);
+            case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE ->
+                pull(group, topic, Pull.decode(fields), response);
             case RequestCode.QUERY_CONSUMER_OFFSET -> {
                 boolean mayDefault = !fields.text("setZeroIfNotFound").equals("false");
                 if (emulated.serves(group, topic)) response.succeedWithOffset(emulated.offset(group, topic, queueId));

@@ -116,12 +116,12 @@ final class RemotingHandler implements ProtocolHandler {
             case RequestCode.END_TRANSACTION -> session.producers.endTransaction(request.fields(), response);
             case RequestCode.RECALL_MESSAGE -> session.producers.recall(request.fields(), response);
             case RequestCode.CREATE_TOPIC -> {
-if (Topics.isQueue(request.fields().text("topic"))) {
-session.admin.checkQueueOptions(request.fields());
-session.producers.createQueue(request.fields(), response);
-} else {
-session.admin.dispatch(request, response);
-}
+                if (Topics.isQueue(request.fields().text("topic"))) {
+                    session.admin.checkQueueOptions(request.fields());
+                    session.producers.createQueue(request.fields(), response);
+                } else {
+                    session.admin.dispatch(request, response);
+                }
             }
             case RequestCode.HEARTBEAT -> heartbeat(session, request, response);
             case RequestCode.UNREGISTER_CLIENT -> {

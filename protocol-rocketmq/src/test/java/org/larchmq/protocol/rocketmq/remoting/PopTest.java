@@ -95,7 +95,8 @@ class PopTest extends RocketBroker {
     void messageIsNoRetryAfterItsGroupHasMovedBack() throws IOException {
         RawRemotingClient client = remoting();
         client.send("a", Map.of());
-        assertThat(settle(client, RequestCode.ACK_MESSAGE, pop(client, Map.of()))).isZero();
+        assertThat(settle(client, RequestCode.ACK_MESSAGE, pop(client, Map.of())))
+                .isZero();
         client.call(RequestCode.UNREGISTER_CLIENT, Map.of("consumerGroup", GROUP));
         var back = Map.of("consumerGroup", GROUP, "commitOffset", 0);
         assertThat(client.call(RequestCode.UPDATE_CONSUMER_OFFSET, back).code()).isZero();
