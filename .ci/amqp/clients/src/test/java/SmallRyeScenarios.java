@@ -1,6 +1,7 @@
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.smallrye.mutiny.Multi;
 import io.smallrye.reactive.messaging.amqp.IncomingAmqpMetadata;
 import io.smallrye.reactive.messaging.amqp.OutgoingAmqpMetadata;
 import io.vertx.core.json.JsonObject;
@@ -29,6 +30,8 @@ import org.eclipse.microprofile.reactive.messaging.Outgoing;
  * the connector's defaults: bare addresses, and an anonymous link for sending.
  */
 public final class SmallRyeScenarios {
+    private static final List<Integer> NUMBERS = IntStream.range(0, 120).boxed().toList();
+
     private final Scenarios run;
     private final String prefix = Scenarios.unusedName();
     private final Shop shop;
@@ -37,21 +40,18 @@ public final class SmallRyeScenarios {
     public static class Shop {
         private final BlockingQueue<Message<?>> quotes = new LinkedBlockingQueue<>();
         private final BlockingQueue<Message<?>> urgent = new LinkedBlockingQueue<>();
+        private final BlockingQueue<Integer> confirmed = new LinkedBlockingQueue<>();
 
         @Inject
         @Channel("prices")
         Emitter<String> prices;
 
-        @Inject
-        @Channel("limited")
-        Emitter<Integer> limited;
-
         public Emitter<String> prices() {
             return prices;
         }
 
-        public Emitter<Integer> limited() {
-            return limited;
+        public BlockingQueue<Integer> confirmed() {
+            return confirmed;
         }
 
         public BlockingQueue<Message<?>> quotes() {
@@ -60,6 +60,15 @@ public final class SmallRyeScenarios {
 
         public BlockingQueue<Message<?>> urgent() {
             return urgent;
+        }
+
+        /** A stream, because the client reorders an emitter's messages once that has to buffer some of them. */
+        @Outgoing("limited")
+        public Multi<Message<Integer>> overfill() {
+            return Multi.createFrom().iterable(NUMBERS).map(number -> Message.of(number, () -> {
+                confirmed.add(number);
+                return CompletableFuture.completedFuture(null);
+            }));
         }
 
         @Incoming("orders")
@@ -211,13 +220,12 @@ public final class SmallRyeScenarios {
     }
 
     public void fullQueueLosesNothing(String name) throws Exception {
-        List<Integer> numbers = IntStream.range(0, 120).boxed().toList();
-        List<CompletableFuture<Void>> sent = new ArrayList<>();
-        for (int number : numbers) sent.add(shop.limited().send(number).toCompletableFuture());
-        sent.get(49).get(Scenarios.TIMEOUT_SECONDS, SECONDS);
+        List<Integer> confirmed = new ArrayList<>();
+        while (confirmed.size() < 50) confirmed.add(Scenarios.next(shop.confirmed()));
         try (Peer peer = new Peer(run.url)) {
-            Scenarios.expect(Peer.take(peer.receiver("queue", address("limited")), numbers.size()), numbers);
+            Scenarios.expect(Peer.take(peer.receiver("queue", address("limited")), NUMBERS.size()), NUMBERS);
         }
-        for (CompletableFuture<Void> send : sent) send.get(Scenarios.TIMEOUT_SECONDS, SECONDS);
+        while (confirmed.size() < NUMBERS.size()) confirmed.add(Scenarios.next(shop.confirmed()));
+        Scenarios.expect(confirmed.stream().sorted().toList(), NUMBERS);
     }
 }
