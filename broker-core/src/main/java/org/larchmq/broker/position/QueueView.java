@@ -55,7 +55,7 @@ record QueueView(TopicPositions positions, @Nullable Subscription group, int que
 
     /** Whether a consumer can have got this offset from this queue. */
     boolean hasHad(long offset) {
-        return offset >= positions.firstOffset() && offset <= max();
+        return offset >= positions.firstOffset() && (offset <= max() || positions.isBelowFloor(offset));
     }
 
     boolean sees(PositionScan position) {

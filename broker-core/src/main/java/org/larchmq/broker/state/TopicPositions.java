@@ -74,6 +74,11 @@ public final class TopicPositions {
         return Math.max(floor, next.offset(queue));
     }
 
+    /** Whether the part of the log that a restore has lost may have used an offset. */
+    public boolean isBelowFloor(long offset) {
+        return offset < floor;
+    }
+
     /** Whether messages have left the retention, other than by expiring or being deleted one by one. */
     public boolean isTrimmed() {
         return isTrimmed;

@@ -294,6 +294,7 @@ class PositionsTest extends PositionedOrders {
         send(2, in(0));
         restore(backup);
         assertThat(range("", 0).max()).isEqualTo(2);
+        assertRedirected(read("", 0, 4), Status.READ, 4);
         relocateAll();
         crashAndLoseCatalog();
         send(in(0), in(0), in(0), in(1));
