@@ -17,8 +17,14 @@ sealed interface Storage {
             try {
                 Files.createDirectories(directory);
             } catch (IOException e) {
+                String why = e.getMessage();
+                if (e instanceof AccessDeniedException) why = "permission denied for " + why;
+                if (e instanceof FileAlreadyExistsException) why += " is not a directory";
                 throw new BrokerStartException(
-                        "the data directory " + directory + " cannot be created: " + e.getMessage(), e);
+                        "the data directory " + directory + " cannot be created: " + why
+                                + ". Remedy: choose a directory that the user '" + System.getProperty("user.name")
+                                + "' can write",
+                        e);
             }
             return new NioDisk(directory);
         }

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packed distribution, through its script. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -106,15 +108,16 @@ class DistributionIT {
         assertThat(directory.resolve("data with space")).isDirectory();
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"C", "xx_XX.UTF-8"})
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the locale C.UTF-8")
     @Tag("slow")
-    void aPathBeyondAsciiIsUsedUnderThePlainLocale() throws Exception {
+    void aPathBeyondAsciiIsUsedUnderThePlainLocale(String locale) throws Exception {
         String script = "name=$(printf 'd\\303\\244ta') && exec '" + HOME.resolve("bin/larchmq")
                 + "' start --port 0 --data \"$name\"";
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", script);
         builder.directory(directory.toFile());
-        builder.environment().put("LC_ALL", "C");
+        builder.environment().put("LC_ALL", locale);
         try (LarchProcess broker = LarchProcess.start(directory, builder)) {
             broker.awaitReady();
             Process there = new ProcessBuilder("sh", "-c", "test -d \"$(printf 'd\\303\\244ta')/commitlog\"")

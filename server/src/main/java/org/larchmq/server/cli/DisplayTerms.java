@@ -56,6 +56,7 @@ final class DisplayTerms {
             entry("bytes of the batch that is not written", "pending write batch"),
             entry("messages of one queue that wait for their JMSXGroupID", "messages behind blocked groups, per queue"),
             entry("a connection 1/10 and a user 1/2 of it", "1/10 per connection, 1/2 per user"),
+            entry("busy ones share", "all together get"),
             entry("a queue or topic 1/4 of it", "1/4 per destination"),
             entry("large connections 3/4 of it", "of which large connections may use 3/4"),
             entry(", the user who has most", "; shows the highest usage"),
