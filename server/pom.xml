@@ -158,6 +158,7 @@
           <groupId>org.larchmq</groupId><artifactId>larchmq-protocol-rocketmq</artifactId><version>${project.version}</version>
           <type>test-jar</type><scope>test</scope>
         </dependency>
+        <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
         <dependency>

@@ -33,6 +33,7 @@ public final class ShardedCluster implements AutoCloseable {
     private final Supplier<List<ProtocolPort>> protocolPorts;
     private final List<Replica> replicas = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final SlowClock slowClock = new SlowClock();
 
     private UnaryOperator<String> clientAddresses = shard -> "";
     private boolean hasLongLeases;
@@ -111,6 +112,7 @@ public final class ShardedCluster implements AutoCloseable {
     /** Keeps a pause of the JVM from causing an election, for tests in which no leader fails. Call it before adding shards. */
     public ShardedCluster withLongLeases() {
         hasLongLeases = true;
+        slowClock.slowDown();
         return this;
     }
 
@@ -138,7 +140,7 @@ public final class ShardedCluster implements AutoCloseable {
                 protocolPorts.get(),
                 port -> {},
                 real -> {
-                    var timed = hasLongLeases ? SlowClock.in(real) : real;
+                    var timed = hasLongLeases ? slowClock.in(real) : real;
                     return isFounder ? PromptElection.in(timed) : timed;
                 });
     }
@@ -226,6 +228,7 @@ public final class ShardedCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        slowClock.resumeNormalSpeed();
         inParallel(replicas, ShardedCluster::shutDown);
         threads.shutdownNow();
     }

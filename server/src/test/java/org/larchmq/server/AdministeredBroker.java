@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.StartListener;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -50,7 +51,18 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
     private final BrokerSettings settings;
     private final ClusterSettings cluster; // null for a broker that stands alone
     private final List<ProtocolPort> protocolPorts;
+    private Launcher launcher = Broker::start;
     private Broker broker;
+
+    /** Starts the broker itself, so that a test can give it another clock. */
+    public interface Launcher {
+        Broker start(
+                BrokerSettings settings,
+                Optional<ClusterSettings> cluster,
+                List<ProtocolPort> ports,
+                StartListener starting)
+                throws BrokerStartException;
+    }
 
     /** What a command has done. */
     public record Ran(int exitCode, String out, String err) {}
@@ -81,6 +93,14 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
     /** Starts the only voter of a new cluster, so that no other broker can be elected. */
     public static AdministeredBroker leader(Path data, String... sets) throws Exception {
         return member(data, List.of(), sets);
+    }
+
+    /** Starts one of three voters; without seeds, the founder. Does not wait for a leader. */
+    public static AdministeredBroker voter(Path data, List<String> seeds, Launcher launcher) throws Exception {
+        var voter =
+                new AdministeredBroker(data, new ClusterSettings("test", seeds.isEmpty(), seeds, 0, 3, 8), List.of());
+        voter.launcher = launcher;
+        return voter.start();
     }
 
     /** Starts a broker that follows this one and never votes. */
@@ -124,7 +144,7 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
             administration.open(port);
             beforeRecovery.run();
         };
-        broker = Broker.start(settings, Optional.ofNullable(cluster), protocolPorts, starting);
+        broker = launcher.start(settings, Optional.ofNullable(cluster), protocolPorts, starting);
         administration.node().started(broker);
         RunningBroker.here("127.0.0.1", broker.port(), owner)
                 .administeredAt(url())
@@ -139,6 +159,10 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
     @Override
     public int port() {
         return broker.port();
+    }
+
+    public String clusterAddress() {
+        return broker.clusterAddress();
     }
 
     public int tlsPort() {

@@ -3,19 +3,14 @@ package org.larchmq.server.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
-import jakarta.jms.Message;
-import jakarta.jms.Topic;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,38 +23,20 @@ import org.larchmq.server.process.TestBrokers.Broker;
 @Tag("slow")
 @ExtendWith(ClassDataArchive.class)
 class ClusterCommandsTest {
-    /** For the tests that leave all three brokers running, and their queues empty. */
-    private static TestBrokers shared;
-
     @TempDir
     private Path directory;
 
     private TestBrokers brokers;
 
-    @BeforeAll
-    static void startShared(@TempDir Path directory) throws Exception {
-        shared = new TestBrokers(directory);
-        shared.startThree();
-    }
-
-    @AfterAll
-    static void stopShared() throws Exception {
-        shared.close();
-    }
-
-    private void useSharedCluster() {
-        brokers = shared;
-        brokers.makeFirstLead();
-    }
-
-    private void startOwnCluster() throws Exception {
+    @BeforeEach
+    void startCluster() throws Exception {
         brokers = new TestBrokers(directory);
         brokers.startThree();
     }
 
     @AfterEach
-    void stopOwnCluster() throws Exception {
-        if (brokers != shared) brokers.close();
+    void stopCluster() throws Exception {
+        brokers.close();
     }
 
     private String cluster(Broker asked, String... arguments) throws Exception {
@@ -69,70 +46,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void leadershipMovesWithWhatIsInMemory() throws Exception {
-        useSharedCluster();
-        Broker first = brokers.get(0);
-        Broker second = brokers.get(1);
-        try (JMSContext context = brokers.factory().createContext()) {
-            for (int i = 0; i < 10; i++) {
-                context.createProducer()
-                        .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
-                        .send(context.createQueue("orders"), "order " + i);
-            }
-            assertThat(TestBrokers.run("cluster", "move", "--to", second.seed, "--seed", first.seed))
-                    .startsWith("exit code 0\nThe broker at " + second.seed + " is now the leader.");
-            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
-            for (int i = 0; i < 10; i++)
-                assertThat(consumer.receiveBody(String.class, 20_000))
-                        .as(first.process::errors)
-                        .isEqualTo("order " + i);
-        }
-        assertThat(cluster(first, "nodes")).startsWith("exit code 0\nID ").contains("leader", "replica", " ms");
-        assertThat(cluster(first, "nodes", "-o", "json")).contains("\"freeBytes\": ", "\"behindBytes\": 0");
-        assertThat(cluster(first, "move", "--to", "127.0.0.1:1"))
-                .startsWith("exit code 7\n")
-                .contains("has no broker");
-    }
-
-    @Test
-    void nonDurableSubscribersKeepTheirDelayedAndPrefetchedMessagesAcrossMoves() throws Exception {
-        useSharedCluster();
-        try (JMSContext context = brokers.factory().createContext()) {
-            Topic topic = context.createTopic("prices");
-            JMSConsumer plain = context.createConsumer(topic);
-            context.createProducer().send(topic, "prefetched");
-            JMSConsumer shared = context.createSharedConsumer(topic, "shared");
-            JMSConsumer wildcard = context.createConsumer(context.createTopic("*"));
-            JMSConsumer noLocal = context.createConsumer(topic, null, true);
-            Message delayed = context.createTextMessage("delayed");
-            context.createProducer().setDeliveryDelay(3_600_000).send(topic, delayed);
-            JMSConsumer late = context.createConsumer(topic);
-
-            for (int move = 0; move < 2; move++) {
-                brokers.awaitWholeLog();
-                assertThat(cluster(brokers.get(0), "move")).startsWith("exit code 0");
-            }
-            context.createTemporaryQueue(); // returns when the connection is restored
-            assertThat(TestBrokers.run(
-                            "schedule",
-                            "move",
-                            delayed.getJMSMessageID(),
-                            Instant.now().toString(),
-                            "--data=" + brokers.leader().data))
-                    .startsWith("exit code 0");
-
-            assertThat(plain.receiveBody(String.class, 20_000)).isEqualTo("prefetched");
-            for (JMSConsumer subscriber : List.of(plain, shared, wildcard)) {
-                assertThat(subscriber.receiveBody(String.class, 20_000)).isEqualTo("delayed");
-            }
-            assertThat(late.receiveNoWait()).isNull();
-            assertThat(noLocal.receiveNoWait()).isNull();
-        }
-    }
-
-    @Test
     void aBrokerIsStoppedWhenTheOthersCanDoWithoutIt() throws Exception {
-        startOwnCluster();
         Broker first = brokers.get(0);
         assertThat(cluster(first, "drain")).startsWith("exit code 0\n").contains("is drained and safe to stop");
         assertThat(TestBrokers.run("stop", "--data", first.data.toString())).startsWith("exit code 0\n");
@@ -155,7 +69,6 @@ class ClusterCommandsTest {
     /** The leader goes on for a moment without its followers; the command runs in this process to meet that moment. */
     @Test
     void theLastBrokerIsStoppedWithoutForceEvenIfItStillLeads() throws Exception {
-        startOwnCluster();
         brokers.get(1).process.kill();
         brokers.get(2).process.kill();
         Broker last = brokers.get(0);
@@ -165,7 +78,6 @@ class ClusterCommandsTest {
 
     @Test
     void aBrokerIsRemovedAndADiskReplaced() throws Exception {
-        startOwnCluster();
         Broker first = brokers.get(0);
         Broker removed = brokers.get(1);
         assertThat(cluster(removed, "remove", removed.seed))
@@ -201,7 +113,6 @@ class ClusterCommandsTest {
 
     @Test
     void theLastReplicaGoesOnWhenTheMajorityIsLost() throws Exception {
-        startOwnCluster();
         try (JMSContext context = brokers.factory().createContext()) {
             for (int i = 0; i < 10; i++) context.createProducer().send(context.createQueue("orders"), "order " + i);
         }
@@ -230,16 +141,5 @@ class ClusterCommandsTest {
         brokers.startAgain(back, last);
         assertThat(back.process.awaitExit()).isZero();
         assertThat(back.process.errors()).contains("was removed from cluster 'test'");
-    }
-
-    @Test
-    void twoOfThreeBrokersAreNotBothToldThatTheyMayStop() throws Exception {
-        useSharedCluster();
-        try {
-            assertThat(cluster(brokers.get(1), "drain")).startsWith("exit code 0\n");
-            assertThat(cluster(brokers.get(2), "drain", "--timeout", "2")).startsWith("exit code 1\n");
-        } finally {
-            for (int number : List.of(1, 2)) cluster(brokers.get(number), "drain", "--end");
-        }
     }
 }

@@ -60,7 +60,7 @@ public final class TestBrokers implements AutoCloseable {
     }
 
     /** Waits until all have the same log and the first one leads. */
-    void makeFirstLead() {
+    private void makeFirstLead() {
         awaitWholeLog();
         if (leader() == get(0)) return;
         assertThat(run("cluster", "move", "--to", get(0).seed, "--seed", get(0).seed))
