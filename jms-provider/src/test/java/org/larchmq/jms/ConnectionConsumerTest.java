@@ -19,7 +19,6 @@ import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.TestSettings;
 import org.larchmq.checker.waiting.Await;
@@ -48,9 +46,6 @@ import org.larchmq.jms.spi.LendingConsumer;
 class ConnectionConsumerTest {
     private static final int SECONDS = 20;
 
-    @TempDir
-    private Path data;
-
     private Broker broker;
     private Connection connection;
     private Session sender;
@@ -58,7 +53,7 @@ class ConnectionConsumerTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(TestSettings.small(data));
+        broker = TestSettings.startInMemory();
         connection = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createConnection();
         connection.start();
         sender = connection.createSession();

@@ -15,7 +15,6 @@ import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
-import java.nio.file.Path;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,9 +39,6 @@ class MissingLibraryTest {
     private static final String CODE = "LARCH-120-LIBRARY_MISSING";
     private static final WithoutLibraries WITHOUT_LIBRARIES = new WithoutLibraries();
 
-    @TempDir
-    Path data;
-
     private Broker broker;
     private Connection with;
     private Connection without;
@@ -52,9 +47,9 @@ class MissingLibraryTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(TestSettings.small(data)
-                .with(DestinationSettings.MAX_DELIVERIES, "" + MAX_DELIVERIES)
-                .with(DestinationSettings.REDELIVERY_DELAYS, "0"));
+        broker = TestSettings.startInMemory(
+                settings -> settings.with(DestinationSettings.MAX_DELIVERIES, "" + MAX_DELIVERIES)
+                        .with(DestinationSettings.REDELIVERY_DELAYS, "0"));
         with = new LarchConnectionFactory(uri("?compression=zstd")).createConnection();
         with.start();
         session = with.createSession();

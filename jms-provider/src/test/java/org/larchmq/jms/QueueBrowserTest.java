@@ -16,7 +16,6 @@ import jakarta.jms.Queue;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
@@ -26,16 +25,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.TestSettings;
 
 /** QueueBrowser against the real broker over TCP (Jakarta Messaging 3.1, section 8.9). */
 @Timeout(120)
 class QueueBrowserTest {
-    @TempDir
-    Path data;
-
     private Broker broker;
     private Connection connection;
     private Session session;
@@ -44,7 +39,7 @@ class QueueBrowserTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(TestSettings.small(data));
+        broker = TestSettings.startInMemory();
         connection = factory().createConnection();
         session = connection.createSession();
         queue = session.createQueue("orders");

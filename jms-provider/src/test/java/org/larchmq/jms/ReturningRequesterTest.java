@@ -16,7 +16,6 @@ import jakarta.jms.TemporaryQueue;
 import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,7 +26,6 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
@@ -42,9 +40,6 @@ class ReturningRequesterTest {
     private static final String DIRECT = "tcp://localhost:%d";
     private static final String FAILOVER = "failover:(tcp://localhost:%d)";
 
-    @TempDir
-    Path data;
-
     private Broker broker;
     private CutWire wire;
     private Connection requester;
@@ -55,7 +50,7 @@ class ReturningRequesterTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(TestSettings.small(data));
+        broker = TestSettings.startInMemory();
         wire = new CutWire(broker.port());
         requester = new LarchConnectionFactory(
                         "failover:(tcp://localhost:" + wire.port() + ")?initialReconnectDelay=20ms")

@@ -15,7 +15,6 @@ import jakarta.jms.ServerSession;
 import jakarta.jms.Session;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.Topic;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,16 +39,13 @@ class UnreadableMessagesTest {
     private static final String REASON = "JMS_LARCH_DEAD_LETTER_REASON";
     private static final long SOON = 20_000;
 
-    @TempDir
-    Path data;
-
     private Broker broker;
     private CutWire wire;
     private Connection connection;
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(TestSettings.small(data).with(DestinationSettings.REDELIVERY_DELAYS, "0"));
+        broker = TestSettings.startInMemory(settings -> settings.with(DestinationSettings.REDELIVERY_DELAYS, "0"));
         wire = new CutWire(broker.port());
         connection = connect("");
     }

@@ -15,14 +15,12 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -30,9 +28,6 @@ import org.larchmq.jms.LarchConnectionFactory;
 /** Contexts over handles, as a resource adapter has them. */
 @Timeout(60)
 class ContextsTest {
-    @TempDir
-    Path data;
-
     private final List<Object> closed = new ArrayList<>();
     private Broker broker;
     private Connection real;
@@ -72,7 +67,7 @@ class ContextsTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(TestSettings.small(data));
+        broker = TestSettings.startInMemory();
         real = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createConnection();
     }
 

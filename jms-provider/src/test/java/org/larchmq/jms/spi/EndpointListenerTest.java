@@ -14,7 +14,6 @@ import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -41,9 +39,6 @@ import org.larchmq.jms.LarchXAConnectionFactory;
 @Timeout(60)
 class EndpointListenerTest {
     private static final int SECONDS = 20;
-
-    @TempDir
-    Path data;
 
     private final AtomicInteger branches = new AtomicInteger();
     private final ExecutorService server = Executors.newCachedThreadPool();
@@ -70,7 +65,7 @@ class EndpointListenerTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(TestSettings.small(data));
+        broker = TestSettings.startInMemory();
         String uri = "tcp://localhost:" + broker.port();
         LarchXAConnectionFactory factory = new LarchXAConnectionFactory(uri);
         factory.setPrefetch(4);
