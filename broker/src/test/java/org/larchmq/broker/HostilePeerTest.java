@@ -25,6 +25,7 @@ import org.larchmq.wire.PingFrames;
 import org.larchmq.wire.Protocol;
 
 /** Peers that do with a socket what no client does: the broker, with two event loops, goes on for everybody else. */
+@Tag("slow")
 class HostilePeerTest {
     @TempDir
     Path directory;
@@ -91,7 +92,6 @@ class HostilePeerTest {
     }
 
     @Test
-    @Tag("slow")
     void whoSendsOnWhileItsPasswordIsCheckedIsRefused() throws Exception {
         try (RawClient flooding = new RawClient(broker.port())) {
             flooding.hello("", "late", "x");

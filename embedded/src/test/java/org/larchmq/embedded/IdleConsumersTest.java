@@ -39,6 +39,7 @@ import org.larchmq.jms.LarchConnectionFactory;
 
 /** Idle consumers get the messages that a competing consumer has only prefetched. */
 @Timeout(60)
+@Tag("slow")
 class IdleConsumersTest {
     private final EmbeddedLarchMQ broker = EmbeddedLarchMQ.inMemory();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -69,7 +70,6 @@ class IdleConsumersTest {
 
     @ParameterizedTest
     @CsvSource({"LISTENER, 0", "LISTENER, 8", "TRANSACTED_LISTENER, 20", "SHARED_SUBSCRIBER, 20", "RECEIVER, 20"})
-    @Tag("slow")
     void fourConsumersShareABacklog(Kind kind, int groups) throws Exception {
         send(kind, 200, groups);
         var shares = new AtomicIntegerArray(4);
@@ -91,7 +91,6 @@ class IdleConsumersTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void stuckConsumerKeepsOnlyTheGroupItWorksOn(Kind kind) throws Exception {
         send(kind, 40, 8);
         var all = new CountDownLatch(40);
@@ -132,7 +131,6 @@ class IdleConsumersTest {
     }
 
     @Test
-    @Tag("slow")
     void steadyTrafficDoesNotHideAStuckConsumer() throws Exception {
         send(Kind.LISTENER, 2, 2);
         startStuck(Kind.LISTENER, message -> {});

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -427,6 +428,7 @@ class BrokerEndToEndTest {
     }
 
     @Test
+    @Tag("slow")
     void aMessageAboveTheLimitIsRefusedAndTheConnectionGoesOn() throws Exception {
         Session session = connection.createSession();
         Queue queue = session.createQueue("q");

@@ -30,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +122,7 @@ class CompressionTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void everyTypeOfMessageComesBackWhateverItsSize(Compression compression) throws Exception {
         connect(compression);
         MessageProducer producer = session.createProducer(queue);
@@ -349,6 +351,7 @@ class CompressionTest {
     }
 
     @Test
+    @Tag("slow")
     void theLimitCountsForTheBodyAsItWasWritten() throws Exception {
         connect(Compression.ZSTD);
         BytesMessage message = session.createBytesMessage();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +169,7 @@ class DeadLettersEndToEndTest {
     }
 
     @Test
+    @Tag("slow")
     void whatWasSaidOfAnAcknowledgedMessageIsForgotten() throws JMSException {
         Session recovering = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
         MessageConsumer consumer = recovering.createConsumer(orders);

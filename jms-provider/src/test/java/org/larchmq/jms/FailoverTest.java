@@ -170,6 +170,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeMessageIsStoredOnceToo() throws Exception {
         Session session = connection.createSession();
         Queue queue = session.createQueue("q");
@@ -375,6 +376,7 @@ class FailoverTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2 << 20}) // in one frame, and staged
+    @Tag("slow")
     void aBatchThatNeverArrivedIsSentAgain(int size) throws Exception {
         Session session = connection.createSession();
         Queue queue = session.createQueue("q");
@@ -639,6 +641,7 @@ class FailoverTest {
 
     /** The unit is lost, and its messages come again to whoever goes on receiving. */
     @Test
+    @Tag("slow")
     void aUnitThatWasLostIsDeliveredAgainWhereverItWasCut() throws Exception {
         Session sender = direct.createSession();
         for (int received : new int[] {1, 2, 10, 49, 50, 51, 79, 80, 81, 89, 90}) {

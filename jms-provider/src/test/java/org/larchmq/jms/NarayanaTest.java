@@ -24,6 +24,7 @@ import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.larchmq.broker.TestSettings;
 
 /** Two brokers in the transactions of a transaction manager, Narayana. Its recovery after kills is the rig xa-kill. */
 @Timeout(120)
+@Tag("slow")
 class NarayanaTest {
     @TempDir
     static Path store;

@@ -282,6 +282,7 @@ class InboundTest {
     }
 
     @Test
+    @Tag("slow")
     void aBeanIsConnectedWhenTheServerHasAThreadForIt() throws Exception {
         server.refuse(2);
         adapter.endpointActivation(new TestBeans(true, this::process), queue("in"));
@@ -584,6 +585,7 @@ class InboundTest {
     }
 
     @Test
+    @Tag("slow")
     void aBeanThatOutlastsItsDeactivationEndsItsTransaction() throws Exception {
         CountDownLatch mayReturn = new CountDownLatch(1);
         LarchActivationSpec spec = queue("in");

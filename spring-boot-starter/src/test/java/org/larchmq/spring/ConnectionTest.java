@@ -125,6 +125,7 @@ class ConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void sslBundleAndLoginAreUsed() throws Exception {
         TlsFiles files = SelfSigned.write(directory, List.of("localhost"), 2);
         String password = UUID.randomUUID() + "&%";

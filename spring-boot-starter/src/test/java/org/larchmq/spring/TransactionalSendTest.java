@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -243,6 +244,7 @@ class TransactionalSendTest {
     }
 
     @Test
+    @Tag("slow")
     void halfMessageJoinedInAnInnerTransactionFollowsItsRow() {
         try (TestDatabase other = new TestDatabase(product())) {
             var second = new TransactionTemplate(new DataSourceTransactionManager(other.pool));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The runner with the distribution and jars that stand in for the TCK's. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the runner is a shell script")
+@Tag("slow")
 class TckRunnerIT {
     private static final Path HOME =
             Path.of("..", "server", "target", "larchmq").toAbsolutePath().normalize();
@@ -62,7 +63,6 @@ class TckRunnerIT {
     }
 
     @Test
-    @Tag("slow")
     void failuresAreCountedAndStoredWithWhatTheTestLogged() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN, StandIn.FAILS);
 
@@ -81,7 +81,6 @@ class TckRunnerIT {
     }
 
     @Test
-    @Tag("slow")
     void onlyAPartIsRunWhenItIsAskedFor() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN, StandIn.FAILS);
 
@@ -93,7 +92,6 @@ class TckRunnerIT {
     }
 
     @Test
-    @Tag("slow")
     void theToolsAreFoundBesideTheTests() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN);
         Files.move(common, directory.resolve("common-11.1.0.jar"));
@@ -102,7 +100,6 @@ class TckRunnerIT {
     }
 
     @Test
-    @Tag("slow")
     void aRunThatFindsFewerTestsThanTheTckHasIsAFailure() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN);
 

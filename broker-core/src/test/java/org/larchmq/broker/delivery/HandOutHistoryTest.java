@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.larchmq.broker.delivery.Expected.Message;
@@ -32,6 +33,7 @@ import org.larchmq.store.io.SimulatedDisk;
  * message gets one. Memory and segments are so small that some non-persistent messages go through the log, large ones come
  * in parts, and what waits for long is moved.
  */
+@Tag("slow")
 class HandOutHistoryTest {
     private static final int STEPS = 250;
     private static final int[] PRIORITIES = {4, 4, 4, 0, 9};

@@ -100,6 +100,7 @@ class HostileSessionTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingThatClientsAskForStopsTheBrokerOrLeavesAnythingBehind() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             live(seed);

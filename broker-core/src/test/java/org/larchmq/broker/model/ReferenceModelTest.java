@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the broker with a simple model while features are combined at random. Repeat one run with -Dseed=N. */
+@Tag("slow")
 class ReferenceModelTest {
     private static final int SEEDS = Integer.getInteger("seeds", Boolean.getBoolean("soak") ? 2_000 : 25);
     private static final int STEPS = 400;
@@ -19,7 +20,6 @@ class ReferenceModelTest {
     }
 
     @Test
-    @Tag("slow")
     void brokerAgreesWithTheModelForEverySetting() {
         assumeTrue(Long.getLong("seed") == null, "a single seed was asked for");
         Set<String> covered = new TreeSet<>();

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dsimulation.first} names the first seed, and {@code -Dsimulation.seeds} their number. */
+@Tag("slow")
 class PlacementSimulationTest {
     @Test
     void placementChangesLoseDuplicateAndReorderNothing() {
@@ -14,7 +15,6 @@ class PlacementSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void positionsKeepTheirMessagesAndAnOrderlyGroupItsOrder() {
         simulate(PlacementRun::checkPositions, 3);
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.journal.TopologyEntry;
@@ -59,6 +60,7 @@ class ManyRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void followingChangesEqualsReadingAllRulesAnew() {
         List<Destination> all = List.of(shard.queue("a"), shard.queue("a.b"), shard.topic("a.b"), shard.queue("true"));
         for (int step = 0; step < 2_000; step++) {

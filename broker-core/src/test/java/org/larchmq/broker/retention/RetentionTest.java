@@ -2,6 +2,7 @@ package org.larchmq.broker.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -145,6 +146,7 @@ class RetentionTest extends RetainedOrders {
     }
 
     @Test
+    @Tag("slow")
     void fillingDiskTrimsRetentionBeforeProducersAreThrottled() {
         disk.capacity(40 << 20);
         restartWith(SimulatedBroker.SETTINGS.with(

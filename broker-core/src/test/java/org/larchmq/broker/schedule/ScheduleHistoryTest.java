@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.larchmq.broker.session.Answer;
@@ -26,6 +27,7 @@ import org.larchmq.store.io.SimulatedDisk;
  * Any history of delayed messages that are moved, cancelled and come due while the broker is stopped and killed: each is
  * visible from its time on and not before, is listed until then, and has one outcome.
  */
+@Tag("slow")
 class ScheduleHistoryTest {
     private static final int STEPS = 150;
     private static final int PRODUCER = 0x1f;

@@ -30,13 +30,13 @@ import org.larchmq.store.queue.Row;
  * transaction as a whole or not at all, what the broker answers about it is true, and a broker that went on has the state
  * that its log gives. Each queue gets more messages than a page of rows has.
  */
+@Tag("slow")
 class DiskFaultTest {
     private static final int MESSAGES = 210;
     private static final int STAGED = 300;
     private static final BranchId BRANCH = new BranchId(1, new byte[] {1}, new byte[0]);
 
     @Test
-    @Tag("slow")
     void everyFaultAtEveryChangeLeavesWhatWasPromised() {
         int met = 0;
         for (Fault fault : Fault.values()) {

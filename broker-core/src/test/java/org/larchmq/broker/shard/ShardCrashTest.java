@@ -33,6 +33,7 @@ class ShardCrashTest {
 
     /** Beside losses of power: full disks, failed writes and failed flushes, anywhere in the log, pages and catalog. */
     @Test
+    @Tag("slow")
     void noPromiseIsBrokenWhenTheDiskFails() {
         CrashCounts counts = live(DiskTrouble.ANYWHERE);
         assertThat(counts.faults()).isGreaterThan(counts.crashes / 5);

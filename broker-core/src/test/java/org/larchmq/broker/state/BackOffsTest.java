@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.message.ByteReader;
@@ -56,6 +57,7 @@ class BackOffsTest {
     }
 
     @Test
+    @Tag("slow")
     void manyTimesTakeLittleRoomAndNoMessageComesEarly() {
         BackOffs backOffs = new BackOffs();
         long lastMillis = 60_000;

@@ -23,6 +23,7 @@ import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
 /** The log is at most twice as large as what is unsettled, and a few segments, whatever waits in it. */
+@Tag("slow")
 class SpaceTest {
     private static final long SEGMENT_BYTES = 1 << 20;
     private static final int MOST_SEGMENTS = 4;
@@ -118,7 +119,6 @@ class SpaceTest {
     }
 
     @Test
-    @Tag("slow")
     void aQueueThatNobodyReadsKeepsNoMoreThanTwiceItself() {
         for (int i = 0; i < 6_000; i++) send(DestinationKind.QUEUE, "dead", i, 1_000, 0);
         fill(40 * SEGMENT_BYTES);
@@ -229,7 +229,6 @@ class SpaceTest {
     }
 
     @Test
-    @Tag("slow")
     void nothingIsLostWhereverThePowerGoesWhileItIsMoved() {
         int found = 0;
         int rebuilt = 0;

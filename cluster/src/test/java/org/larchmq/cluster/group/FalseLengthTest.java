@@ -38,6 +38,7 @@ import org.jgroups.util.UUID;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -104,6 +105,7 @@ class FalseLengthTest {
     }
 
     @Test
+    @Tag("slow")
     void noChangeOfARecordedFrameTakesMuchMemory() throws Exception {
         List<byte[]> frames = recordedFrames();
         long seed = Long.getLong("larchmq.seed", 1);

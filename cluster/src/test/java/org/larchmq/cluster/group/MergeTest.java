@@ -7,9 +7,11 @@ import java.util.List;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.pbcast.GMS;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A merge needs messages that no other step sends: JGroups must still be able to read them. */
+@Tag("slow")
 class MergeTest {
     @AutoClose
     private final TestChannels channels = new TestChannels();

@@ -53,6 +53,7 @@ class BrokersInStormsTest {
 
     /** The history has the time of everything that clients saw, and the CRC of every entry that a replica committed. */
     @Test
+    @Tag("slow")
     void aSeedReplaysExactly() {
         BrokerSimulation.quietly(() -> {
             for (long seed = FIRST; seed < FIRST + REPLAYED_SEEDS; seed++) {

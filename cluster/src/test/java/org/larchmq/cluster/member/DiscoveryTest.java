@@ -29,6 +29,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aBrokerWithoutSeedsFindsItsClusterInADatabase() {
         var database = new GroupSettings(
                 0,

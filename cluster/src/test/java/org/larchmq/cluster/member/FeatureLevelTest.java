@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
@@ -33,6 +34,7 @@ class FeatureLevelTest {
     }
 
     @Test
+    @Tag("slow")
     void aBrokerCanGoBackUntilTheLevelIsRaised() throws Exception {
         TestMember a = members.start(Options.first(), Extras.ofLevel(1));
         TestMember b = members.start(Options.joining(a), Extras.ofLevel(2));

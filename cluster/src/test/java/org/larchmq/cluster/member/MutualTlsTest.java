@@ -21,6 +21,7 @@ import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
 
 /** Who gets in when the brokers have certificates. Brokers and the client are trusted, the stranger is not. */
+@Tag("slow")
 class MutualTlsTest {
     private static TlsFiles one, two, client, stranger;
 
@@ -80,7 +81,6 @@ class MutualTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void withoutAListOnlyTheSameNamesAreMembers() throws Exception {
         TestMember first = members.start(Options.first(), Extras.of(one));
         members.start(Options.joining(first), Extras.of(one));
@@ -98,7 +98,6 @@ class MutualTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void strangersDoNotDisplaceMembers() throws IOException {
         TestMember first = members.start(Options.first(), with(one));
         members.start(Options.joining(first), with(two));
@@ -113,7 +112,6 @@ class MutualTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void onlyAMembersCertificateAddsAShard() throws Exception {
         TestMember main = members.start(Options.first(), with(one));
         TestMember shard = members.beginShard("b", Options.joining(main), with(two));

@@ -148,6 +148,7 @@ class SettingsInLogTest {
     }
 
     @Test
+    @Tag("slow")
     void theOnlyVoterChangesASettingByItself() throws Exception {
         start(1);
         TestMember only = restart(0, 3, NEW_BYTES);

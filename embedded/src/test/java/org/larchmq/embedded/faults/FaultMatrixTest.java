@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,19 +30,6 @@ class FaultMatrixTest {
             try (FaultMatrix matrix = FaultMatrix.start()) {
                 judge(matrix.run(combinations, AT_A_TIME));
             }
-        }
-    }
-
-    @Test
-    @Timeout(300)
-    void aSampleOfCallsAndFaultsEndsAsDocumented() throws Exception {
-        List<Combination> all = FaultMatrix.combinations(ApiCall.all(), combination -> true);
-        List<Combination> sample = IntStream.range(0, all.size())
-                .filter(i -> i % 41 == 0)
-                .mapToObj(all::get)
-                .toList();
-        try (FaultMatrix matrix = FaultMatrix.start()) {
-            assertThat(matrix.run(sample, AT_A_TIME)).allMatch(Verdict::isGood);
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +134,7 @@ class BatchTest {
     }
 
     @Test
+    @Tag("slow")
     void aMessageThatCannotBeSentIsNamedByIndexAndStopsTheBatch() throws JMSException {
         List<TextMessage> messages = messages(3, 0);
         Outgoing first = new Outgoing(queue, messages.get(0));

@@ -21,6 +21,7 @@ import org.larchmq.broker.ShardedCluster;
 class ConnectionModelTest extends AmqpBroker {
     @Test
     @Timeout(1800) // for the seeds of the soak; each read has a timeout of its own
+    @Tag("slow")
     void everyMessageEndsWhereTheModelSays() throws Exception {
         JMSContext jms = larch("");
         Set<String> events = new TreeSet<>();

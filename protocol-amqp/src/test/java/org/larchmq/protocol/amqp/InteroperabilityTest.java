@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -221,6 +222,7 @@ class InteroperabilityTest extends AmqpBroker {
     }
 
     @Test
+    @Tag("slow")
     void aLongStreamKeepsItsOrderAndCanBeBrowsed() throws Exception {
         JMSContext context = qpid("?jms.forceAsyncSend=true", JMSContext.AUTO_ACKNOWLEDGE);
         var queue = context.createQueue(name);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.TlsSettings;
@@ -23,6 +24,7 @@ class TlsEndTest {
     }
 
     @Test
+    @Tag("slow")
     void theNextClientIsShownAReplacedCertificate() throws Exception {
         TlsFiles first = SelfSigned.write(directory.resolve("first"), List.of("localhost"), 2);
         TlsFiles second = SelfSigned.write(directory.resolve("second"), List.of("localhost"), 2);

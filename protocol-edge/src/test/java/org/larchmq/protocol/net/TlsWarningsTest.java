@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.TlsSettings;
@@ -22,6 +23,7 @@ import org.larchmq.tls.TlsFiles;
 import org.slf4j.LoggerFactory;
 
 /** What {@link TlsEnd} says to the operator. */
+@Tag("slow")
 class TlsWarningsTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
     private static final Runnable HANDSHAKE = () -> {};

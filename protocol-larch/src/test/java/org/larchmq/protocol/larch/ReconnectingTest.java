@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.protocol.larch.LarchProtocol.Reconnecting;
 import org.larchmq.wire.ClientIdentity;
@@ -14,6 +15,7 @@ import org.larchmq.wire.ClientSecret;
 class ReconnectingTest {
     /** A long with equal halves has the hash 0. */
     @Test
+    @Tag("slow")
     void connectionIdsChosenToCollideDoNotSlowLogins() {
         ClientIdentity client = new ClientIdentity("eve", ClientSecret.random());
         Set<Reconnecting> known = ConcurrentHashMap.newKeySet();

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -55,6 +56,7 @@ class ExtensionSamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void aReminderComesInTime(ConnectionFactory factory) {
         assertThat(output(factory, ReminderAtAnInstant::run)).isEqualToIgnoringNewLines("water the larches, in time");
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -174,6 +175,7 @@ class SqlCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aQueryIsAbandonedAtItsTimeLimit() {
         Ran ran = broker.larchmq(
                 "sql", "SELECT MAX(a.id || b.id || c.id) FROM messages a, messages b, messages c", "--timeout", "1");

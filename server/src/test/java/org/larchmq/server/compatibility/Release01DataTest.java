@@ -19,6 +19,7 @@ class Release01DataTest {
     Path data;
 
     @Test
+    @Tag("slow")
     void directoryOfAKilledBrokerIsConvertedAndItsOriginalIsKept() throws Exception {
         assertConverts("0.1/killed");
     }

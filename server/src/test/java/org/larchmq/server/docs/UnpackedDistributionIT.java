@@ -92,6 +92,7 @@ class UnpackedDistributionIT {
     }
 
     @Test
+    @Tag("slow")
     void theHelpListsTheLoadGeneratorButNotTheRigs() throws Exception {
         assertThat(output("--help"))
                 .anyMatch(line -> line.startsWith("  perf "))

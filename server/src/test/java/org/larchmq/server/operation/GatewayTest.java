@@ -81,6 +81,7 @@ class GatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void permissionsOnQueuesCannotTakeAllPlacesForJobs() throws IOException {
         shop.send("orders", 300);
         broker.call("destination create", "destination", "copies");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.Access;
@@ -26,6 +27,7 @@ import org.larchmq.server.Shop;
 import org.larchmq.server.process.AdminClient;
 
 /** What a user with a few permissions can try over HTTP. */
+@Tag("slow")
 class HostileOperatorTest {
     private AdministeredBroker broker;
     private AdminClient eve;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.store.io.PowerLoss;
 import org.larchmq.store.io.SimulatedDisk;
@@ -21,6 +22,7 @@ class CatalogCrashTest {
     private static final int SEEDS = Boolean.getBoolean("soak") ? 300 : 10, CRASHES_PER_SEED = 20;
 
     @Test
+    @Tag("slow")
     void everyWriteSurvivesPowerLossesAndDeathsOfTheProcessWholeOrNotAtAll() {
         int midWrite = 0, replaced = 0;
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -39,6 +39,7 @@ class CrashTest {
 
     /** The same life of a broker again and again, with its disk failing at one change after the other. */
     @Test
+    @Tag("slow")
     void nothingConfirmedIsLostWhicheverWriteOrFlushFails() {
         for (long seed : Boolean.getBoolean("soak") ? new long[] {1, 20} : new long[] {1}) {
             for (SimulatedDisk.Fault fault : SimulatedDisk.Fault.values()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -108,6 +109,7 @@ class BulkAppendsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void aLossOfPowerAtAnyWriteKeepsWhatWasFlushed(long seed) {
         disk = new SimulatedDisk(seed).capacity(LARGE_DISK);
         beginBulk();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.store.Warnings;
 import org.larchmq.store.io.Disk;
@@ -70,6 +71,7 @@ class DeletedSegmentsTest {
     }
 
     @Test
+    @Tag("slow")
     void aPowerLossAtAnyStepLeavesOnlyWholeSegments() {
         for (int change = 1; change <= CHANGES; change++) {
             SimulatedDisk failing = simulated.copy();

@@ -34,6 +34,7 @@ import org.larchmq.tck.conformance.AgainstBroker;
  * Messages that ask for several extensions at once get all of them, whatever transaction they are sent and received in. Two
  * messages, {@code one} and {@code two}, ask for every extension of the combination; {@code other} has another tag.
  */
+@Tag("slow")
 class CombinationsTest extends AgainstBroker {
     private static final long DELAY_MILLIS = 300;
     private static final LocalTransactionListener NEVER_ASKED = new LocalTransactionListener() {
@@ -98,7 +99,6 @@ class CombinationsTest extends AgainstBroker {
 
     @ParameterizedTest(name = "{0} in {1}")
     @MethodSource("combinations")
-    @Tag("slow")
     void everyExtensionHoldsForASharedDurableSubscription(Set<Asked> asked, Work.Kind kind) throws JMSException {
         Topic topic = newTopic();
         String name = newName();

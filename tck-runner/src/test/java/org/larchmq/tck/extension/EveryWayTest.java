@@ -17,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.larchmq.jms.extension.Decision;
@@ -31,6 +32,7 @@ import org.larchmq.tck.conformance.AgainstBroker;
 import org.springframework.jms.listener.SessionAwareMessageListener;
 
 /** Each extension does the same in each {@link Way}: what is sent, and what a listener finds and may do. */
+@Tag("slow")
 class EveryWayTest extends AgainstBroker {
     private static final Instant NEXT_YEAR = Instant.now().plus(Duration.ofDays(365));
 

@@ -61,6 +61,7 @@ class QuorumSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentsAndHeadsThatAreLargerThanUsualAreReplicated() {
         run(3, SEEDS / 10, seed -> {
             Random random = new Random(seed);

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -124,6 +125,7 @@ class PollerTest {
     }
 
     @Test
+    @Tag("slow")
     void theThreadEndsWithTheLastRegistrationAndStartsAgain() throws InterruptedException {
         Poller.Registration only = register(wasActivated -> Poller.NOTHING);
         Thread first = poller.thread();

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -352,6 +353,7 @@ class ClosingTest {
 
     /** Any thread may decide about a half message, also while another one closes the connection. */
     @Test
+    @Tag("slow")
     void nothingIsAskedAfterTheGoodBye() throws Exception {
         broker.leavesUnanswered(FrameType.CLOSE);
         Session session = open(broker.uri("").replace("closeTimeout=5s", "closeTimeout=1s"), Session.AUTO_ACKNOWLEDGE);

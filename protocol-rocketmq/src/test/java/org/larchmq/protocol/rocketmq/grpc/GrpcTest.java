@@ -217,6 +217,7 @@ class GrpcTest extends RocketBroker {
 
     @Test
     @Timeout(1800) // for the seeds of the soak; each read has a timeout of its own
+    @Tag("slow")
     void damagedRequestsNeverCauseAnInternalError() {
         ProtoWriter system = new ProtoWriter()
                 .string(1, "tag")
