@@ -44,14 +44,20 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- most tests are too short to repay the optimizing compiler -->
-    <surefire.jvm.args>-XX:TieredStopAtLevel=1</surefire.jvm.args>
+    <!--
+      Most tests are too short to repay the optimizing compiler, and the forks leave no CPU for a parallel collector. The
+      metaspace size avoids full collections while classes load. Huge pages save page faults; only Linux knows that option.
+      .mvn/jvm.config does the same for Maven, where it selects the serial collector in a way that MAVEN_OPTS can override.
+    -->
+    <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=160m
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</surefire.jvm.args>
     <!-- JUnit tags of the other test tiers: see the profiles ci and soak -->
     <excludedGroups>slow,integration,soak</excludedGroups>
     <soak>false</soak>
     <!--
       More JVMs than CPUs on a small machine: many tests wait for timeouts and elections. Modules that .mvn/maven.config lets
-      build beside others use one, because each JVM spends seconds on loading and compiling classes.
+      build beside others use one, and those that only compute use two, because each JVM spends seconds on loading and
+      compiling classes.
     -->
     <forkCount>3</forkCount>
     <!-- each module has its own -->
@@ -164,7 +170,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.2</version>
           <configuration>
-            <argLine>-Xmx1g -XX:+UseParallelGC ${surefire.jvm.args}</argLine>
+            <argLine>-Xmx1g ${surefire.jvm.args}</argLine>
             <forkCount>${forkCount}</forkCount>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
@@ -292,7 +298,7 @@
       <properties>
         <excludedGroups>integration</excludedGroups>
         <soak>true</soak>
-        <surefire.jvm.args/>
+        <surefire.jvm.args>-XX:+UseParallelGC</surefire.jvm.args>
       </properties>
     </profile>
     <profile>

@@ -13,6 +13,7 @@
 
   <properties>
     <automatic.module.name>org.larchmq.broker.core</automatic.module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

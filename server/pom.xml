@@ -140,6 +140,8 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <includes><include>**/*DistributionIT.java</include></includes>
+              <!-- no broker runs long enough to repay the optimizing compiler -->
+              <environmentVariables><LARCHMQ_JAVA_OPTS>-XX:TieredStopAtLevel=1</LARCHMQ_JAVA_OPTS></environmentVariables>
               <systemPropertyVariables><archive.version>${project.version}</archive.version></systemPropertyVariables>
             </configuration>
           </execution>
@@ -319,7 +321,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <includes><include>**/*ConsoleIT.java</include></includes>
-                  <argLine>-Xmx2g -XX:+UseParallelGC ${surefire.jvm.args}</argLine>
+                  <argLine>-Xmx2g ${surefire.jvm.args}</argLine>
                 </configuration>
               </execution>
             </executions>

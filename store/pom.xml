@@ -13,6 +13,7 @@
 
   <properties>
     <automatic.module.name>org.larchmq.store</automatic.module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
 
   <properties>
     <automatic.module.name>org.larchmq.tck</automatic.module.name>
+    <forkCount>2</forkCount>
     <tck.version>11.0.3</tck.version>
     <pooled-jms.version>3.2.6</pooled-jms.version>
     <spring.version>7.1.1</spring.version>
@@ -72,6 +73,7 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <includes><include>**/TckRunnerIT.java</include></includes>
+              <environmentVariables><LARCHMQ_JAVA_OPTS>-XX:TieredStopAtLevel=1</LARCHMQ_JAVA_OPTS></environmentVariables>
             </configuration>
           </execution>
         </executions>

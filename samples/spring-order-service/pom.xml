@@ -14,6 +14,7 @@
 
   <properties>
     <automatic.module.name>org.larchmq.samples.spring</automatic.module.name>
+    <forkCount>1</forkCount>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -92,7 +92,13 @@ public final class LarchProcess implements AutoCloseable {
 
     private static List<String> command(List<String> options, List<String> classPath, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
-                JAVA, "-Xmx256m", "-Xms128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+                JAVA,
+                "-Xmx256m",
+                "-Xms128m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:MetaspaceSize=128m",
+                "-XX:-UsePerfData"));
         command.addAll(options);
         command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath), MAIN));
         command.addAll(List.of(arguments));
