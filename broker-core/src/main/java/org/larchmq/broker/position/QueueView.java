@@ -3,6 +3,8 @@ package org.larchmq.broker.position;
 import static org.larchmq.broker.session.PositionRequest.NONE;
 
 import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.journal.StoredPayload;
@@ -23,6 +25,8 @@ import org.larchmq.store.queue.Row;
  */
 @NullMarked
 record QueueView(TopicPositions positions, @Nullable Subscription group, int queue) {
+    private static final int MAX_GAPS = 16;
+
     Destination topic() {
         return positions.topic();
     }
@@ -70,9 +74,17 @@ record QueueView(TopicPositions positions, @Nullable Subscription group, int que
                 min,
                 max(),
                 groupOffset,
-                positions.countFrom(queue, groupOffset == NONE ? min : groupOffset),
+                largestGaps(min),
                 timeBefore(max(), log),
                 timeBefore(groupOffset, log));
+    }
+
+    private List<PositionAnswer.Gap> largestGaps(long from) {
+        return positions.gaps(queue, from, max()).entrySet().stream()
+                .map(gap -> new PositionAnswer.Gap(gap.getKey(), gap.getValue()))
+                .sorted(Comparator.comparingLong(gap -> gap.from() - gap.to()))
+                .limit(MAX_GAPS)
+                .toList();
     }
 
     private long timeBefore(long offset, CommitLog log) {

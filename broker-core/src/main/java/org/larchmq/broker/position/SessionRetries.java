@@ -85,7 +85,7 @@ final class SessionRetries {
             call.answer(new PositionAnswer.At(0, 0));
         } else {
             long groupOffset = isOwnRetryTopic(request) && !request.group().isEmpty() ? 0 : NONE;
-            var range = new PositionAnswer.Range(true, 0, 0, groupOffset, 0, NONE, NONE);
+            var range = new PositionAnswer.Range(true, 0, 0, groupOffset, List.of(), NONE, NONE);
             call.answer(new PositionAnswer.Queues(List.of(range), true));
         }
     }

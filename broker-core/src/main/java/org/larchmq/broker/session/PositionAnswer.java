@@ -44,19 +44,40 @@ public sealed interface PositionAnswer extends Answer {
      * @param min the first offset that can be read; {@code max} if there is none
      * @param max the offset of the next message
      * @param groupOffset {@link PositionRequest#NONE} if the group does not exist or has not committed in this queue
-     * @param lag the number of assigned offsets from {@code groupOffset} on, or without one, from {@code min}
+     * @param gaps the offsets between {@code min} and {@code max} that restores have skipped
      * @param lastMillis the time of the message before {@code max}; {@link PositionRequest#NONE} if it is gone
      * @param consumedMillis the same for the message before {@code groupOffset}
      */
     record Range(
-            boolean isComplete, long min, long max, long groupOffset, long lag, long lastMillis, long consumedMillis) {
+            boolean isComplete,
+            long min,
+            long max,
+            long groupOffset,
+            List<Gap> gaps,
+            long lastMillis,
+            long consumedMillis) {
         /** A queue on a shard that was not asked, or that was unavailable for {@link PositionRequest.Open}. */
-        public static final Range UNKNOWN = new Range(false, -1, -1, -1, 0, -1, -1);
+        public static final Range UNKNOWN = new Range(false, -1, -1, -1, List.of(), -1, -1);
 
         /** A queue that has never had a message or a commit. */
         public static final Range UNUSED =
-                new Range(true, 0, 0, PositionRequest.NONE, 0, PositionRequest.NONE, PositionRequest.NONE);
+                new Range(true, 0, 0, PositionRequest.NONE, List.of(), PositionRequest.NONE, PositionRequest.NONE);
+
+        /** Counts the offsets in {@code [from, to)} that are in no gap. */
+        public long count(long from, long to) {
+            long count = Math.max(0, to - from);
+            for (Gap gap : gaps) count -= Math.max(0, Math.min(to, gap.to) - Math.max(from, gap.from));
+            return count;
+        }
+
+        /** Counts from the group's offset to the end; before its first commit, from the minimum. */
+        public long lag() {
+            return count(groupOffset == PositionRequest.NONE ? min : groupOffset, max);
+        }
     }
+
+    /** The offsets in {@code [from, to)}, which have no messages. */
+    record Gap(long from, long to) {}
 
     /**
      * The result of a read. It can be empty although {@code next} is below {@code max}, because a read skips a bounded number of messages.

@@ -84,14 +84,18 @@ public final class TopicPositions {
         return isTrimmed;
     }
 
-    /** Counts a queue's committed offsets from one on, without those that a restore has skipped. */
-    public long countFrom(int queue, long from) {
-        long end = committedOffset(queue);
-        if (from >= floor || end <= floor) return end - from;
-        long count = 0;
-        for (PositionBlock block : blocks)
-            count += Math.max(0, Math.min(end, block.end.offset(queue)) - Math.max(from, block.start.offset(queue)));
-        return count;
+    /** Returns the ends of a queue's gaps between two offsets, by their starts; none if both follow the last restore. */
+    public Map<Long, Long> gaps(int queue, long from, long to) {
+        if (from >= floor) return Map.of();
+        Map<Long, Long> gaps = new TreeMap<>();
+        long end = from;
+        for (PositionBlock block : blocks) {
+            long start = Math.min(to, block.start.offset(queue));
+            if (start > end) gaps.put(end, start);
+            end = Math.max(end, block.end.offset(queue));
+        }
+        if (to > end) gaps.put(end, to);
+        return gaps;
     }
 
     /** Returns the start of the gap that ends at an offset; the offset itself if the one before it is in a block. */

@@ -300,6 +300,7 @@ class PositionsTest extends PositionedOrders {
         send(in(0), in(0), in(0), in(1));
 
         assertThat(range(GROUP, 0).lag()).isEqualTo(5);
+        assertThat(range("", 0).count(1, range("", 0).max() - 1)).isEqualTo(3);
         assertThat(commit(0, 4, ADVANCE).text()).isEmpty();
         assertThat(numbersOf(read(GROUP, 0, 4))).containsExactly(5, 6, 7);
         assertThat(numbersOf(read("", 0, 4))).containsExactly(5, 6, 7);

@@ -11,6 +11,7 @@ import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Trail;
+import org.larchmq.routing.ListCodec;
 
 /** Encodes position requests and their answers, by the rules of {@link ProxyCodec}. An optional value follows a flag. */
 @NullMarked
@@ -109,15 +110,20 @@ final class PositionCodec {
 
     private static void put(ByteWriter out, PositionAnswer.Range range) {
         out.putByte(range.isComplete() ? 1 : 0).putLong(range.min()).putLong(range.max());
-        out.putLong(range.groupOffset())
-                .putLong(range.lag())
-                .putLong(range.lastMillis())
-                .putLong(range.consumedMillis());
+        out.putLong(range.groupOffset());
+        ListCodec.write(out, range.gaps(), (gap, to) -> to.putLong(gap.from()).putLong(gap.to()));
+        out.putLong(range.lastMillis()).putLong(range.consumedMillis());
     }
 
     private static PositionAnswer.Range range(ByteReader in) {
         return new PositionAnswer.Range(
-                in.getByte() != 0, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+                in.getByte() != 0,
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                list(in, gap -> new PositionAnswer.Gap(gap.getLong(), gap.getLong())),
+                in.getLong(),
+                in.getLong());
     }
 
     private static void put(ByteWriter out, PositionAnswer.Message message) {

@@ -128,9 +128,9 @@ public final class BrokerStatistics {
     }
 
     private Map<String, ?> ofTopic(String topic) {
-        List<Long> ends = session.ranges(topic, "").stream().map(Range::max).toList();
+        List<Range> ranges = session.ranges(topic, "");
         return forEachWindow(seconds -> {
-            long stored = storedWithin(session, topic, ends, seconds);
+            long stored = storedWithin(session, topic, ranges, Range::max, seconds);
             return Map.of("sum", stored, "tps", (double) stored / seconds);
         });
     }
@@ -139,15 +139,16 @@ public final class BrokerStatistics {
     private Map<String, ?> ofGroup(String key) {
         String topic = TopicAdmin.checkTopic(key.substring(0, Math.max(0, key.indexOf('@'))));
         String subscription = Topics.subscription(key.substring(topic.length() + 1), topic);
-        List<Long> ends = session.ranges(topic, subscription).stream()
-                .map(OffsetAdmin::offsetOf)
-                .toList();
+        List<Range> ranges = session.ranges(topic, subscription);
         double perSecond = session.broker().subscriptionsOf(topic).stream()
                 .filter(each -> each.name().equals(subscription))
                 .mapToDouble(TopicSubscription::consumedPerSecond)
                 .sum();
         return forEachWindow(seconds -> Map.of(
-                "sum", storedWithin(session, topic, ends, seconds), "tps", seconds == MINUTE_SECONDS ? perSecond : -1));
+                "sum",
+                storedWithin(session, topic, ranges, OffsetAdmin::offsetOf, seconds),
+                "tps",
+                seconds == MINUTE_SECONDS ? perSecond : -1));
     }
 
     private Map<String, ?> ofBroker(ToDoubleFunction<Rates> rate) {
@@ -164,15 +165,16 @@ public final class BrokerStatistics {
     }
 
     static double storedPerSecond(AdminSession session, String topic, List<Range> ranges) {
-        List<Long> ends = ranges.stream().map(Range::max).toList();
-        return (double) storedWithin(session, topic, ends, MINUTE_SECONDS) / MINUTE_SECONDS;
+        return (double) storedWithin(session, topic, ranges, Range::max, MINUTE_SECONDS) / MINUTE_SECONDS;
     }
 
     /** Counts the retained messages of the last seconds that are below an offset in each queue. */
-    private static long storedWithin(AdminSession session, String topic, List<Long> ends, int seconds) {
+    private static long storedWithin(
+            AdminSession session, String topic, List<Range> ranges, ToLongFunction<Range> end, int seconds) {
         long fromMillis = System.currentTimeMillis() - 1000L * seconds;
-        return IntStream.range(0, ends.size())
-                .mapToLong(queue -> Math.max(0, ends.get(queue) - session.offsetAt(topic, "", queue, fromMillis)))
+        return IntStream.range(0, ranges.size())
+                .mapToLong(queue -> ranges.get(queue)
+                        .count(session.offsetAt(topic, "", queue, fromMillis), end.applyAsLong(ranges.get(queue))))
                 .sum();
     }
 }
