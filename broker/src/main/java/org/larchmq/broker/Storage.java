@@ -1,6 +1,8 @@
 package org.larchmq.broker;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.larchmq.store.io.Disk;
