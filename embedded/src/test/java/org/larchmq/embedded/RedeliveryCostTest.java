@@ -36,6 +36,7 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ import org.larchmq.jms.extension.LarchMessages;
 
 /** A failure costs one redelivery, and the message is redelivered before those that were prefetched. */
 @Timeout(120)
+@Tag("slow")
 class RedeliveryCostTest {
     private static final int MESSAGES = 200, FAILS_EVERY = 50, FAILURES = MESSAGES / FAILS_EVERY;
     private static final int WAIT_MILLIS = 30_000;

@@ -99,6 +99,7 @@ class DeliveryDelayTest {
     }
 
     @Test
+    @Tag("slow")
     void aMessagesOwnInstantAndTheProducersDelayBothHold() throws Exception {
         Queue queue = session.createQueue("orders");
         MessageProducer producer = session.createProducer(queue);
@@ -178,6 +179,7 @@ class DeliveryDelayTest {
     }
 
     @Test
+    @Tag("slow")
     void inATransactionTheDelayCountsFromTheSend_7_9() throws Exception {
         Queue queue = session.createQueue("orders");
         Session transacted = connection.createSession(Session.SESSION_TRANSACTED);

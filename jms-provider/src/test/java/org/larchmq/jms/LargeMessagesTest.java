@@ -31,6 +31,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 
 /** Messages larger than a frame, against the real broker over TCP. */
 @Timeout(120)
+@Tag("slow")
 class LargeMessagesTest {
     private static final int LARGE_BYTES = 3_000_000;
 
@@ -146,7 +147,6 @@ class LargeMessagesTest {
     }
 
     @Test
-    @Tag("slow")
     void manySendersAndSubscribersOfOneConnectionGetEachMessageWhole() throws Exception {
         Topic topic = session.createTopic("prices");
         int senders = 4;

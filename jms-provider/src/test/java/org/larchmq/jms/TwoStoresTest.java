@@ -23,6 +23,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.larchmq.checker.waiting.Await;
 
 /** Two brokers with a store each behind one name: what was sent to the one is not answered for by the other. */
 @Timeout(120)
+@Tag("slow")
 class TwoStoresTest {
     private static final String IN_DOUBT = "LARCH-104-OUTCOME_UNKNOWN";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.larchmq.broker.delivery.Expected.Message;
@@ -21,6 +22,7 @@ import org.larchmq.store.io.SimulatedDisk;
  * Any history of a topic and its subscriptions: each gets what was published since it began and what it wants, in order; and
  * whether a name can be used follows from who uses it (specification 8.3).
  */
+@Tag("slow")
 class SubscriptionHistoryTest {
     private static final int STEPS = 250;
     private static final List<String> CLIENT_IDS = List.of("shop", "bank", "");

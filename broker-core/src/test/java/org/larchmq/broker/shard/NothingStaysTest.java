@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.HalfRequest.Decide;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
@@ -18,6 +19,7 @@ import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
 /** What clients do and end leaves nothing in memory, however often they do it. */
+@Tag("slow")
 class NothingStaysTest {
     private static final int ROUNDS = 150;
     private static final int DURABLE = SimulatedClient.DURABLE | SimulatedClient.SHARED;

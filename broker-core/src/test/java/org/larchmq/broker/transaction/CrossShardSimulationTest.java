@@ -23,6 +23,7 @@ import org.larchmq.routing.SlotTable;
  * get every message once and in order, so a half commit shows as a loss or a duplicate. {@code -Dlarchmq.seed} names the first seed,
  * and {@code -Dlarchmq.seeds} their number.
  */
+@Tag("slow")
 class CrossShardSimulationTest {
     /** Returns the number of cross-shard commits that their clients saw through. */
     static int check(long firstSeed, long seeds) {
@@ -78,7 +79,6 @@ class CrossShardSimulationTest {
         }
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void simulationCatches(Mutant mutant, @TempDir Path directory) throws Exception {

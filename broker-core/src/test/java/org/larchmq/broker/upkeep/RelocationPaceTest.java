@@ -10,6 +10,7 @@ import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.log.CommitLogSettings;
 
 /** When it is worth it to move what waits at the beginning of the log. */
+@Tag("slow")
 class RelocationPaceTest {
     private final SimulatedClock clock = new SimulatedClock();
     private final SimulatedDisk disk = new SimulatedDisk(1);
@@ -177,7 +178,6 @@ class RelocationPaceTest {
     }
 
     @Test
-    @Tag("slow")
     void movingStopsSparingSendersBeforeTheLogHasTwiceWhatIsUnsettled() {
         grow(29);
         assertThat(isWorthItWith(15)).isTrue();

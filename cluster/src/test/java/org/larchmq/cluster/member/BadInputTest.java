@@ -23,6 +23,7 @@ import org.larchmq.store.io.ReadPace;
 import org.larchmq.store.log.LogBackup;
 
 /** What operators may get wrong is answered with a sentence that names the remedy. */
+@Tag("slow")
 class BadInputTest {
     private final SaidInLog log = new SaidInLog();
     private final List<TestMember> members = new ArrayList<>();
@@ -143,7 +144,6 @@ class BadInputTest {
     }
 
     @Test
-    @Tag("slow")
     void anonymousLoginsThatAReloadChangesOnOneBrokerAreReportedEachTime() {
         TestMember first = first();
         TestMember second = start(Options.joining(first));
@@ -249,7 +249,6 @@ class BadInputTest {
 
     /** What is left of its log says that it is the only voter. */
     @Test
-    @Tag("slow")
     void theFirstBrokerDoesNotLeadAloneWhenDamageHasCostItTheNamesOfTheOthers() {
         TestMember first = first();
         long aloneUpTo = Long.parseLong(first.answer("status").replaceAll("(?s).*logEnd=(\\d+).*", "$1"));
@@ -285,7 +284,6 @@ class BadInputTest {
     }
 
     @Test
-    @Tag("slow")
     void aRestoredBackupDoesNotRemoveTheBrokersThatStillRun() {
         TestMember[] three = three();
         three[0].decided("upgrade"); // is answered when the change of voters is committed

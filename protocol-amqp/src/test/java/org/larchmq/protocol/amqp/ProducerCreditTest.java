@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.ShardedCluster;
 
 /** A full destination withholds link credit, and rejects nothing that was sent within it. */
+@Tag("slow")
 class ProducerCreditTest extends AmqpBroker {
     private void set(String setting, String value) {
         ShardedCluster.get(administrator().submit(admin -> admin.changes().set("queue://" + name, setting, value)));
@@ -254,7 +255,6 @@ class ProducerCreditTest extends AmqpBroker {
 
     /** The client uses each handle and channel again at once, so the replies must keep their order. */
     @Test
-    @Tag("slow")
     void newAnonymousLinksThatAwaitNothingAreRejectedBeyondTheMargin() throws Exception {
         set("limit.messages", "1");
         fill(1);

@@ -41,6 +41,7 @@ import org.larchmq.server.AdministeredBroker.Ran;
 import org.larchmq.server.LarchProcess;
 import org.larchmq.server.Shop;
 
+@Tag("slow")
 class ExportImportTest {
     private static final long DAY = 86_400_000;
     private static final List<Object> VALUES = Arrays.asList(
@@ -76,7 +77,6 @@ class ExportImportTest {
     }
 
     @Test
-    @Tag("slow")
     void consumersOfAnotherClusterSeeTheSameMessages() throws Exception {
         int count = sendEveryKind();
         Path file = export(broker, "--complete");
@@ -245,7 +245,6 @@ class ExportImportTest {
     }
 
     @Test
-    @Tag("slow")
     void linesThatDoNotFitTheHeapAreRefusedWithTheirLimit() throws Exception {
         Path file = Files.write(
                 directory.resolve("huge"),

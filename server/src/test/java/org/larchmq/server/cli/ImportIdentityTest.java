@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -34,6 +35,7 @@ import org.larchmq.server.transfer.FileImport;
 import org.larchmq.server.transfer.LineFile;
 
 /** Files that were not written by this release's full export, which {@code RoundTripTest} covers. Each test has its own names. */
+@Tag("slow")
 class ImportIdentityTest {
     @TempDir
     static Path directory;

@@ -27,6 +27,7 @@ import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.json.Json;
 
 /** The tests share a broker, so each has its own topics and groups. */
+@Tag("slow")
 class RocketMqImportTest {
     private static final long NOW = System.currentTimeMillis();
     private static final long TEN_DAYS_AGO = NOW - Duration.ofDays(10).toMillis();
@@ -153,7 +154,6 @@ class RocketMqImportTest {
     }
 
     @Test
-    @Tag("slow")
     void aShardedClusterTakesOnlyTheTopicsOnMain() throws Exception {
         fillWithFailures("jobs", "workers");
         try (var main = AdministeredBroker.leader(directory.resolve("main"));
@@ -173,7 +173,6 @@ class RocketMqImportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--complete", "--definitions", "--selector="})
-    @Tag("slow")
     void anExportKeepsTheBacklogsAndReusesNoOffset(String option, @TempDir Path files) throws Exception {
         fillWithFailures("jobs", "workers");
         source.store("jobs", 0, NOW, "last", Map.of());

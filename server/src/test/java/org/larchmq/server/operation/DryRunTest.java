@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.server.AdministeredBroker;
@@ -17,6 +18,7 @@ import org.larchmq.server.json.Json;
 import org.larchmq.server.process.AdminClient;
 
 /** The count and the sample of what would be cancelled or deleted. */
+@Tag("slow")
 class DryRunTest {
     private AdministeredBroker broker;
     private Shop shop;

@@ -124,6 +124,7 @@ class GatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void theAuditHasChangesLooksAndRefusalsButNoContentsOrSecrets() throws IOException {
         broker.call("user set", "user", "ann", "password", broker.password, "roles", List.of("operator"));
         AdminClient ann = broker.client("").logIn("ann", broker.password);

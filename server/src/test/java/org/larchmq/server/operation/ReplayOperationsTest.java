@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -26,6 +27,7 @@ import org.larchmq.server.Shop;
 import org.larchmq.server.process.AdminClient;
 
 /** Retention, seek and subscription backlogs through the command line, the HTTP API and the Java client. */
+@Tag("slow")
 class ReplayOperationsTest {
     private AdministeredBroker broker;
     private Shop shop;

@@ -20,6 +20,7 @@ import org.larchmq.server.cli.ExitCodes;
 
 /** Runs {@code larchmq start} in this process. The timeout stops a broker that starts although it should not. */
 @Timeout(60)
+@Tag("slow")
 class RefusedStartTest {
     @TempDir
     private Path directory;
@@ -84,7 +85,6 @@ class RefusedStartTest {
     }
 
     @Test
-    @Tag("slow")
     void aWrongSeedAndAMemberStartedStandaloneGetARemedy() throws Exception {
         Path memberData = directory.resolve("member");
         try (AdministeredBroker member = AdministeredBroker.leader(memberData)) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.settings.BrokerSettings;
 
 /** A broker that recovers its data: it has its port and its data directory, and serves nobody yet. */
+@Tag("slow")
 class StartingBrokerTest {
     @TempDir
     private Path directory;

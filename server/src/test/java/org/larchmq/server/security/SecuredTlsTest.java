@@ -43,6 +43,7 @@ import org.larchmq.wire.Frames;
 
 /** TLS with users, changing certificates and hostile peers. {@code -Dlarchmq.certificates=20} changes the certificate 20 times. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces a symbolic link atomically")
+@Tag("slow")
 class SecuredTlsTest {
     private static final int SENDERS = 50;
 
@@ -119,7 +120,6 @@ class SecuredTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void openConnectionsGoOnWhileNewOnesGetTheNewCertificate() throws Exception {
         List<JMSContext> clients =
                 Stream.generate(SecuredTlsTest::alice).limit(SENDERS).toList();
@@ -190,7 +190,6 @@ class SecuredTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void clientsAreServedBesideAThousandHalfOpenHandshakes() throws Exception {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine();
         engine.setUseClientMode(true);
@@ -211,7 +210,6 @@ class SecuredTlsTest {
 
     /** Has its own broker, because the abandoned hash would delay the other tests' logins. */
     @Test
-    @Tag("slow")
     void guessesWhoseAnswerIsNotAwaitedCountToo(@TempDir Path data) throws Exception {
         String slow = ScramVerifier.of("right", 200_000).text();
         try (SecuredBroker own = new SecuredBroker(data, TlsSettings.NONE, Mechanism.values())) {

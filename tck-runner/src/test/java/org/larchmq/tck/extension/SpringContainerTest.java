@@ -9,6 +9,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +22,7 @@ import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.SessionAwareMessageListener;
 
 /** The extensions in listeners of Spring's {@link DefaultMessageListenerContainer}, and through its template. */
+@Tag("slow")
 class SpringContainerTest extends AgainstBroker {
     private void listen(Wrapper wrapper, Queue queue, String selector, SessionAwareMessageListener<Message> listener) {
         DefaultMessageListenerContainer container = new DefaultMessageListenerContainer();

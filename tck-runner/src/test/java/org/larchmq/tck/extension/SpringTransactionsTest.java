@@ -8,6 +8,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Half messages are decided by the transaction in which they are sent. */
+@Tag("slow")
 class SpringTransactionsTest extends AgainstBroker {
     /** Of a resource that takes everything, or fails at the commit. */
     private static final class Manager extends AbstractPlatformTransactionManager implements SavepointManager {

@@ -33,6 +33,7 @@ class QuorumSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void whatOneVoterStillHasSurvivesAnyDamageOfTheOthers() {
         run(3, SEEDS, seed -> new CruelStorm(seed, 3, Rules::new));
         run(5, SEEDS / 3, seed -> new CruelStorm(seed, 5, Rules::new));

@@ -9,6 +9,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.tck.conformance.AgainstBroker;
 import org.larchmq.tck.conformance.Section;
@@ -21,6 +22,7 @@ import org.springframework.messaging.handler.annotation.SendTo;
 
 /** Through the containers behind {@code @JmsListener}. */
 @Section("8.7")
+@Tag("slow")
 class SpringListenerTest extends AgainstBroker {
     /** The methods that are called; the destinations have names of their own. */
     static class Listeners {
