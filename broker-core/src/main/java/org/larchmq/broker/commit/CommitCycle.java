@@ -89,6 +89,10 @@ public final class CommitCycle {
         return ledger.oldestUncommittedBatch();
     }
 
+    public boolean isCommitted(long physicalOffset) {
+        return physicalOffset <= ledger.mark();
+    }
+
     /** How many batches have ended. */
     public long batches() {
         return writer.batches();

@@ -23,6 +23,11 @@ final class OpenBrowser extends Holders.Holder {
         browser = null;
     }
 
+    /** See {@link Destination#confirmedEarlyUpTo()}. */
+    long confirmedEarlyUpTo() {
+        return browser == null ? 0 : browser.destination().confirmedEarlyUpTo();
+    }
+
     /** @param whyForbidden says why the user may not browse a queue; null when the user may */
     void browse(int requestId, int messages, int bytes, Function<Destination, String> whyForbidden) {
         if (browser == null) {

@@ -289,10 +289,25 @@ public final class SessionConsumers {
             output.doneWhenDelivered(requestId);
             return;
         }
-        drain(consumer, takesCreditBack, () -> {
+        Runnable answer = () -> {
             if (takesCreditBack) consumer.revokeCredit();
             output.doneWhenDelivered(requestId);
-        });
+        };
+        long awaited = consumer.canTake()
+                ? consumer.feed().subscription().destination().confirmedEarlyUpTo()
+                : 0;
+        whenVisible(awaited, () -> drain(consumer, takesCreditBack, answer));
+    }
+
+    /** A request that can report the end of a queue must not miss a message whose send is confirmed. */
+    private void whenVisible(long physicalOffset, Runnable request) {
+        if (cycle.isCommitted(physicalOffset)) {
+            request.run();
+            return;
+        }
+        Runnable waiting = waitingDrain(request);
+        cycle.whenCommitted(output, () -> cycle.later(waiting));
+        cycle.schedule();
     }
 
     /** The answer to a recall may bring credit, so a recalled consumer's is revoked after that. */
@@ -353,6 +368,13 @@ public final class SessionConsumers {
 
     public void browse(int requestId, int browserId, int messages, int bytes) {
         if (messages < 1 || bytes < 1) throw ProtocolException.malformed("a request for nothing");
+        OpenBrowser browser = browsers.get(browserId);
+        whenVisible(
+                browser == null ? 0 : browser.confirmedEarlyUpTo(),
+                () -> browseNow(requestId, browserId, messages, bytes));
+    }
+
+    private void browseNow(int requestId, int browserId, int messages, int bytes) {
         OpenBrowser browser = browsers.get(browserId);
         if (browser == null) refuse(requestId, ErrorCode.CONSUMER_UNKNOWN, "the browser is closed");
         else browser.browse(requestId, messages, bytes, queue -> whyNot(Permission.BROWSE, queue));

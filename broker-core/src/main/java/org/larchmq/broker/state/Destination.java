@@ -31,6 +31,7 @@ public final class Destination {
     private final DestinationKind kind;
     private final String name;
     private final boolean isPattern;
+    private long confirmedEarlyUpTo;
     private boolean hasDefaultRetention;
     private final Lane[] lanes = new Lane[PRIORITIES];
     private final List<Subscription> subscriptions = new ArrayList<>(1);
@@ -167,6 +168,15 @@ public final class Destination {
     /** Its retained messages; null without retention. */
     public Retention retention() {
         return retention;
+    }
+
+    /** Where the last logged message ends that this leader has confirmed without waiting for its commit. */
+    public long confirmedEarlyUpTo() {
+        return confirmedEarlyUpTo;
+    }
+
+    public void confirmedEarlyUpTo(long physicalOffset) {
+        confirmedEarlyUpTo = physicalOffset;
     }
 
     /** Whether the first message of each priority is still retained. */
