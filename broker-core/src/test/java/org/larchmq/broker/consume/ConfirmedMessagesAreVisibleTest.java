@@ -28,6 +28,8 @@ class ConfirmedMessagesAreVisibleTest {
         if (browses) client.session.openBrowser(client.request(reply -> {}), 1, source);
         else client.consume(1, DestinationKind.QUEUE, "orders", "", 10, reply -> {});
         List<Integer> deliveredAtTheEnd = new ArrayList<>();
+        // the first delivery waits for a commit anyway
+        client.send(queue, SimulatedClient.message(7, 0, new byte[1], true, 4, 0), code -> {});
         broker.run();
         broker.holdFlushes();
         List<ErrorCode> confirmed = new ArrayList<>();
@@ -42,6 +44,6 @@ class ConfirmedMessagesAreVisibleTest {
         broker.releaseFlushes();
         broker.run();
 
-        assertThat(deliveredAtTheEnd).containsExactly(1);
+        assertThat(deliveredAtTheEnd).containsExactly(2);
     }
 }
