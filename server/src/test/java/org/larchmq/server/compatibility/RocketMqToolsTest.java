@@ -177,8 +177,8 @@ class RocketMqToolsTest {
         assertThatThrownBy(() -> setMode("a", "POP")).hasMessageContaining("does not exist");
         call(UPDATE_TOPIC, "writeQueueNums", 4);
         var sharing = Json.of("topic", name, "consumerGroup", "d", "mode", "POP", "popShareQueueNum", 1);
-        assertThatThrownBy(() -> client.call(CONSUME_MODE, Json.text(sharing)).requireSuccess())
-                .hasMessageContaining("reads all queues");
+        client.call(CONSUME_MODE, Json.text(sharing)).requireSuccess();
+        setMode("d", "PULL");
         switchModes(broker);
     }
 

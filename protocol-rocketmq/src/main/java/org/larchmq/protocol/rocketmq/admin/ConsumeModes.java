@@ -17,7 +17,7 @@ public final class ConsumeModes {
     static final String POP_GROUPS = DestinationSettings.ROCKETMQ_POP_GROUPS.name();
     private static final String NONE = DestinationSettings.ROCKETMQ_POP_GROUPS.defaultText();
 
-    /** Returns the mode. */
+    /** Returns the mode. Every POP consumer reads all queues, which includes those that the request asks it to share. */
     public String set(AdminSession session, Json request) {
         String topic = TopicAdmin.checkTopic(request.text("topic"));
         String group = Topics.checkName(request.text("consumerGroup"));
@@ -33,11 +33,6 @@ public final class ConsumeModes {
         if (!session.broker().exists(topic))
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION, "the topic '" + topic + "' does not exist; create it first");
-        long shared = request.number("popShareQueueNum", 0);
-        if (mode.equals("POP") && shared > 0 && shared < session.layout(topic).readQueues() - 1)
-            throw new ProtocolException(
-                    ErrorCode.UNSUPPORTED,
-                    "every POP consumer reads all queues; leave out the number of shared queues (mqadmin: -q)");
         update(session.broker(), topic, group, mode.equals("POP"));
         return mode;
     }
