@@ -57,7 +57,7 @@ class ShardsTest {
             assertThat(get(joined.inspection().cluster()).orElseThrow().leader())
                     .isEqualTo(cluster.leader(shard).clusterAddress());
             assertThat(echo(joined, seed, new byte[1 << 20])).hasSize(1 << 20);
-            assertThat(echo(joined, shard, new byte[1])).hasSize(1);
+            await("it has joined, and its leader takes its calls", () -> echo(joined, shard, new byte[1]).length == 1);
         }
     }
 

@@ -38,6 +38,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     private final String dialed;
     private ChannelHandlerContext context;
     private Card card;
+    private long announcedClusterId;
     private boolean hasBegun;
     private boolean isOver;
     private Future<?> strangerLimit;
@@ -52,6 +53,11 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     /** Who is at the other end; null while that is not known. */
     Card card() {
         return card;
+    }
+
+    /** Whether the other end has been told that this broker belongs to its cluster. */
+    boolean isKnownAsMember() {
+        return card != null && announcedClusterId != 0 && announcedClusterId == card.clusterId();
     }
 
     /** See the constructor. */
@@ -89,6 +95,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     /** Says who this broker is, and what it knows. */
     void introduce() {
         ByteWriter out = new ByteWriter(256);
+        announcedClusterId = links.exchange().card().clusterId();
         Greeting.encode(links.exchange().card(), out);
         send(FrameType.CARD, out.toByteBuffer());
         tell(links.exchange().news());
@@ -257,7 +264,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         card = other;
         strangerLimit.cancel(false);
         cutter.expectEntries();
-        if (isFirst && dialed == null) introduce();
+        if (isFirst && (dialed == null || announcedClusterId != self.clusterId())) introduce();
         links.met(this);
     }
 

@@ -47,7 +47,8 @@ public final class Relay {
      */
     public CompletableFuture<byte[]> call(Card to, byte[] call) {
         Link link = to == null ? null : links.to(to.replica());
-        if (link == null || call.length > MOST_BYTES) return CompletableFuture.completedFuture(new byte[0]);
+        if (link == null || !link.isKnownAsMember() || call.length > MOST_BYTES)
+            return CompletableFuture.completedFuture(new byte[0]);
         long number = ++lastNumber;
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         waiting.put(number, new Waiting(link, result));

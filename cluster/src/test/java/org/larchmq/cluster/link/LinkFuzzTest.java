@@ -54,6 +54,21 @@ class LinkFuzzTest {
                 .isFalse();
     }
 
+    @Test
+    void joiningBrokerRelaysNoCallUntilItHasAnnouncedItsMembership() {
+        Welcoming joining = new Welcoming();
+        joining.self = CARD.of(0, new ReplicaId(1));
+        Links links = new Links(new EmbeddedChannel().eventLoop(), joining, failure -> {});
+        EmbeddedChannel leader = connect(links, CARD);
+        joining.self = CARD.of(CARD.clusterId(), new ReplicaId(1));
+        assertThat(links.relay().call(CARD, new byte[1]).getNow(null)).isEmpty();
+
+        links.introduce();
+        assertThat(links.relay().call(CARD, new byte[1])).isNotDone();
+        leader.finishAndReleaseAll();
+        links.close();
+    }
+
     /** Two brokers that run on copies of one data directory would vote and confirm under one name. */
     @Test
     void aReplicaIsConnectedAtOneAddressAtATime() {
@@ -146,9 +161,11 @@ class LinkFuzzTest {
 
     /** Lets everybody in, and uses addresses as a member does. */
     private static final class Welcoming implements Exchange {
+        Card self = CARD;
+
         @Override
         public Card card() {
-            return CARD;
+            return self;
         }
 
         @Override
