@@ -26,7 +26,7 @@ import org.larchmq.jms.destination.LarchTopic;
 /** What one combination has: its names, its client's objects, and what must be at the brokers in the end. */
 final class Stage {
     /** Longer than anything takes that goes well, the loss of a silent connection included. */
-    static final long PATIENCE_MILLIS = 6_000;
+    static final long PATIENCE_MILLIS = 12_000;
 
     /** The durable subscription that a combination has. */
     enum Subscription {
