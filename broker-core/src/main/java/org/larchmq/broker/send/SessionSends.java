@@ -77,11 +77,16 @@ public final class SessionSends {
         else writer.store(client, destination, message, id, delayed);
         if (next != null)
             PositionReceipts.sendWhenCommitted(sends.shard, destinations.queueIds(), client, sendSequence, next);
-        if (!survives) destination.confirmedEarlyUpTo(log.endOffset());
+        if (!survives) markConfirmedEarly(destination);
         if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
         cycle.schedule();
+    }
+
+    private void markConfirmedEarly(Destination destination) {
+        destination.confirmedEarlyUpTo(log.endOffset());
+        for (Destination pattern : state.patterns().matching(destination)) pattern.confirmedEarlyUpTo(log.endOffset());
     }
 
     private FirstOffset nextRow(Destination destination, MessageRef message) {

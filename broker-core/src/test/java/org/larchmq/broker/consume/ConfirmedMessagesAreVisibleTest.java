@@ -21,11 +21,14 @@ class ConfirmedMessagesAreVisibleTest {
     private final SimulatedClient client = broker.connect();
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void browserAndDrainDoNotEndBeforeAConfirmedMessage(boolean browses) {
+    @ValueSource(strings = {"browser", "consumer", "wildcard"})
+    void browserAndDrainDoNotEndBeforeAConfirmedMessage(String reader) {
+        boolean browses = reader.equals("browser");
+        boolean isWildcard = reader.equals("wildcard");
         var source = new ConsumerRequest.Source(DestinationKind.QUEUE, "orders", "");
-        int queue = client.queue("orders");
+        int queue = isWildcard ? client.handle(DestinationKind.TOPIC, "orders.eu") : client.queue("orders");
         if (browses) client.session.openBrowser(client.request(reply -> {}), 1, source);
+        else if (isWildcard) client.subscribe(1, "orders.*", "", 0, "", 10, reply -> {});
         else client.consume(1, DestinationKind.QUEUE, "orders", "", 10, reply -> {});
         List<Integer> deliveredAtTheEnd = new ArrayList<>();
         // the first delivery waits for a commit anyway
