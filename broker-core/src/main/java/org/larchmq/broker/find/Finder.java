@@ -13,6 +13,7 @@ import org.larchmq.broker.ownership.QueueIds;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.Found;
+import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.state.Destination;
@@ -78,6 +79,11 @@ public final class Finder {
     public record Retained(int priority, long queueOffset) {}
 
     /** Finds the first retained copy of a message in a destination. */
+    public CompletableFuture<Optional<Retained>> findRetained(Destination destination, ScheduleRequest.MessageId id) {
+        return findRetained(destination, id.toString());
+    }
+
+    /** The same for any JMSMessageID. */
     public CompletableFuture<Optional<Retained>> findRetained(Destination destination, String id) {
         SearchKey key = new SearchKey(id);
         List<Retained> copies = new ArrayList<>();

@@ -3,6 +3,7 @@ package org.larchmq.broker.retention;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -149,11 +150,12 @@ public final class SeekHandler {
 
         @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
         void start() {
-            if (!(request.to() instanceof SeekRequest.AtMessage message)) {
+            Optional<String> id = request.to().messageId();
+            if (id.isEmpty()) {
                 shard.cycle().later(this::step);
                 return;
             }
-            finder.findRetained(retention.destination(), message.id()).whenComplete((found, failure) -> {
+            finder.findRetained(retention.destination(), id.get()).whenComplete((found, failure) -> {
                 if (failure != null) {
                     fail(Finder.refusalFor(failure));
                     return;

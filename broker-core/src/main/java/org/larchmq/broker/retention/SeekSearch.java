@@ -3,6 +3,7 @@ package org.larchmq.broker.retention;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.session.SeekRequest;
@@ -42,10 +43,11 @@ final class SeekSearch {
      * @throws ProtocolException ILLEGAL_STATE if the position is outside the retained range
      */
     boolean advance(RetainedReader reader, long nowMillis) {
-        if (position instanceof SeekRequest.AtMessage message) {
+        Optional<String> id = position.messageId();
+        if (id.isPresent()) {
 
             if (messagePriority == NONE || !retention.retains(messagePriority, queueOffsets[messagePriority])) {
-                throw outOfRange("message " + message.id(), nowMillis);
+                throw outOfRange("message " + id.get(), nowMillis);
             }
             if (fromMillis == Long.MIN_VALUE)
                 fromMillis = reader.timeMillis(retention, messagePriority, queueOffsets[messagePriority]);

@@ -35,7 +35,12 @@ public record SeekRequest(MessageSource source, Position to, boolean dryRun, boo
     public record Result(long messages, int connections, List<String> warnings) {}
 
     /** Where the replay starts. */
-    public sealed interface Position {}
+    public sealed interface Position {
+        /** The JMSMessageID of the message that it names. */
+        default Optional<String> messageId() {
+            return Optional.empty();
+        }
+    }
 
     /** The oldest retained message. */
     public record Beginning() implements Position {}
@@ -44,16 +49,25 @@ public record SeekRequest(MessageSource source, Position to, boolean dryRun, boo
     public record AtTime(long millis) implements Position {}
 
     /** A retained message, and its time in the other priorities. */
-    public record AtMessage(String id) implements Position {
+    public record AtMessage(MessageId id) implements Position {
+        @Override
+        public Optional<String> messageId() {
+            return Optional.of(id.toString());
+        }
+    }
+
+    /** Like {@link AtMessage}, for any JMSMessageID. */
+    public record AtMessageId(String id) implements Position {
         /** @param id the broker's id, or the JMSMessageID that an AMQP or RocketMQ client has chosen */
-        public AtMessage {
+        public AtMessageId {
             if (!id.matches("ID:.+") || id.getBytes(StandardCharsets.UTF_8).length > MessageKeys.MAX_KEY_BYTES)
                 throw new IllegalArgumentException(
                         "a JMSMessageID starts with ID: and has at most " + MessageKeys.MAX_KEY_BYTES + " bytes");
         }
 
-        public AtMessage(MessageId id) {
-            this(id.toString());
+        @Override
+        public Optional<String> messageId() {
+            return Optional.of(id);
         }
     }
 
@@ -99,6 +113,6 @@ public record SeekRequest(MessageSource source, Position to, boolean dryRun, boo
 
     private static Position position(String text) {
         if (text.equals("beginning")) return new Beginning();
-        return text.matches("-?\\d+") ? new AtTime(Long.parseLong(text)) : new AtMessage(text);
+        return text.matches("-?\\d+") ? new AtTime(Long.parseLong(text)) : new AtMessageId(text);
     }
 }

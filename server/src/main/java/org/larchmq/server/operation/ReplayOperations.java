@@ -73,7 +73,7 @@ final class ReplayOperations {
     private static SeekRequest.Position position(String text) {
         if (text.equalsIgnoreCase("beginning")) return new SeekRequest.Beginning();
         try {
-            if (text.startsWith("ID:")) return new SeekRequest.AtMessage(text);
+            if (text.startsWith("ID:")) return new SeekRequest.AtMessageId(text);
             return new SeekRequest.AtTime(Parameter.time("to", "").in(Map.of("to", text)));
         } catch (IllegalArgumentException | AdminException e) {
             throw AdminError.BAD_REQUEST.because(
