@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,8 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.protocol.edge.Refusals;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.json.Json;
+import org.slf4j.LoggerFactory;
 
 /** The permissions and refusals of RocketMQ's administrative requests. mqadmin itself runs in .ci/checks.d/rocketmq. */
 class RocketMqToolsTest {
@@ -229,6 +235,30 @@ class RocketMqToolsTest {
         String keys = IntStream.range(0, 500).mapToObj(i -> "id" + i).collect(Collectors.joining(" "));
         call(SEND, "properties", "KEYS\1" + keys + "\2");
         assertThat(call(QUERY, "key", "id499")).contains(keys).doesNotContain("JMS_LARCH");
+    }
+
+    @Test
+    void aShortenedQueryIsLogged() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC);
+        for (int i = 0; i < 65; i++)
+            client.call(SEND, "body", "properties", "KEYS\1key\2").requireSuccess();
+        Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            // refusals are logged at a limited rate
+            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                assertThat(call(QUERY, "key", "key", "maxNum", 100).split("body", -1))
+                        .hasSize(65);
+                assertThat(log.list.toString()).contains("returned only 64", "larchmq message find");
+            });
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
     }
 
     @Test

@@ -47,7 +47,8 @@ public final class MessageQueries {
         String key = isUniqueKey ? "ID:" + request.text("key") : StoredForm.shorten(request.text("key"));
         long fromMillis = request.number("beginTimestamp", 0);
         long toMillis = request.number("endTimestamp", Long.MAX_VALUE);
-        int limit = (int) Math.max(1, Math.min(MAX_MESSAGES, request.number("maxNum", MAX_MESSAGES)));
+        // one more than the maximum shows that the result is incomplete
+        int limit = (int) Math.max(1, Math.min(MAX_MESSAGES + 1, request.number("maxNum", MAX_MESSAGES)));
         Predicate<BrokerAdministration.Match> isInRange =
                 match -> match.timeMillis() >= fromMillis && match.timeMillis() <= toMillis;
 
@@ -57,10 +58,19 @@ public final class MessageQueries {
         for (BrokerAdministration.Match match : session.broker().find(topic, key, isInRange, limit)) {
             for (ByteBuffer message : at(topic, match.queue(), match.offset())) {
                 sizeBytes += message.remaining();
-                if (sizeBytes > MAX_BYTES && !messages.isEmpty()) return messages;
+                if (messages.size() == MAX_MESSAGES || (sizeBytes > MAX_BYTES && !messages.isEmpty()))
+                    return truncated(topic, messages);
                 messages.add(message);
             }
         }
+        return messages;
+    }
+
+    /** The protocol cannot mark a partial result, and a client reports a refusal as "no message". */
+    private List<ByteBuffer> truncated(String topic, List<ByteBuffer> messages) {
+        session.logRefusal(
+                "a query by key in '" + topic + "' returned only " + messages.size() + " of its messages",
+                new ProtocolException(ErrorCode.LIMIT_REACHED, "narrow the time range, or use `larchmq message find`"));
         return messages;
     }
 
