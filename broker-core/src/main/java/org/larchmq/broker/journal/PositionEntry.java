@@ -47,7 +47,7 @@ public sealed interface PositionEntry extends Entry {
                     105,
                     "OFFSETS_RETIRED",
                     "floor 8: in all topics that have positions, no further message gets an offset below this one",
-                    in -> new OffsetsRetired(in.getLong()))
+                    in -> new OffsetsRetired(in.getInt(), in.getLong()))
             .since(FeatureLevel.V3);
 
     List<EntryKind> KINDS = List.of(
@@ -69,8 +69,14 @@ public sealed interface PositionEntry extends Entry {
         }
     }
 
-    /** The log was restored, and its lost part may have used the offsets below a floor. */
-    record OffsetsRetired(long floor) implements PositionEntry {
+    /**
+     * The log was restored, and its lost part may have used the offsets below a floor.
+     *
+     * @param topicId {@link #ALL_TOPICS} raises the floor of present and future topics; any other replaces that topic's
+     */
+    record OffsetsRetired(int topicId, long floor) implements PositionEntry {
+        public static final int ALL_TOPICS = 0;
+
         @Override
         public EntryKind kind() {
             return OFFSETS_RETIRED;
@@ -78,7 +84,7 @@ public sealed interface PositionEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
-            out.putLong(floor);
+            out.putInt(topicId).putLong(floor);
         }
     }
 

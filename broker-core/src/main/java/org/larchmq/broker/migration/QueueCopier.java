@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.PositionEntry;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.policy.DestinationPolicy;
@@ -145,6 +146,9 @@ public final class QueueCopier {
         if (topic.kind() != DestinationKind.TOPIC) throw refusal(topic + " is temporary");
         topology.destinations().enableDefaultRetention(topic);
         assigner.skipTo(topic, 0, 0); // assigns the messages that are already stored
+        // the clients of a migrated topic hold RocketMQ's offsets, whatever a restore has lost here
+        if (topic.positions().isBelowFloor(0) && records.cursors(name).isEmpty())
+            shard.journal().append(new PositionEntry.OffsetsRetired(topic.id(), 0));
         return topic;
     }
 

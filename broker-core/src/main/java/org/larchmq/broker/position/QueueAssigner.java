@@ -66,7 +66,7 @@ public final class QueueAssigner {
 
     /** Continues with what recovery has found. */
     public void begin() {
-        if (!unassigned.isEmpty()) shard.cycle().schedule();
+        if (!unassigned.isEmpty() || restored.isDue()) shard.cycle().schedule();
     }
 
     /** Returns a topic's positions, and starts them if necessary. */
@@ -80,6 +80,7 @@ public final class QueueAssigner {
     /** Leaves a hole in a queue, after its stored messages, so that its next one gets this offset. A lower offset changes nothing. */
     public void skipTo(Destination topic, int queue, long offset) {
         TopicPositions positions = start(topic);
+        restored.retire();
         rowsLeft = Integer.MAX_VALUE;
         oldBytesLeft = Integer.MAX_VALUE;
         assign(positions);
@@ -89,10 +90,11 @@ public final class QueueAssigner {
 
     /** Runs right before a batch is written. */
     public void assignNewRows() {
-        if (unassigned.isEmpty()) return;
+        if (unassigned.isEmpty() && !restored.isDue()) return;
         rowsLeft = ROWS_PER_BATCH;
         oldBytesLeft = OLD_BYTES_PER_BATCH;
         try {
+            restored.retire();
             for (Destination topic : List.copyOf(unassigned)) {
                 if (assign(topic.positions())) unassigned.remove(topic);
             }
@@ -105,7 +107,6 @@ public final class QueueAssigner {
 
     /** Merges the lanes in the order of the log. Returns whether all rows are assigned. */
     private boolean assign(TopicPositions positions) {
-        restored.retire();
         QueueChooser chooser = new QueueChooser(policy, positions.topic());
         while (true) {
             Lane oldest = null;

@@ -2,6 +2,7 @@ package org.larchmq.broker.position;
 
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.PositionEntry.OffsetsRetired;
 import org.larchmq.broker.topology.TopicQueues;
 import org.larchmq.store.catalog.RestoreMarker;
@@ -24,18 +25,21 @@ final class RestoredOffsets {
     RestoredOffsets(Foundation shard, Disk disk) {
         this.shard = shard;
         this.disk = disk;
-        if (!RestoreMarker.exists(disk)) return;
-        isPending = shard.state().destinations().stream().anyMatch(topic -> topic.positions() != null);
-        if (!isPending) RestoreMarker.remove(disk);
+        this.isPending = RestoreMarker.exists(disk);
+    }
+
+    /** A backup from below feature level 3 waits for that level, since the lost part of the log may have reached it. */
+    boolean isDue() {
+        return isPending && shard.journal().supports(FeatureLevel.V3);
     }
 
     /** Must succeed before an offset is assigned. A crash before the marker is removed only causes a second gap. */
     void retire() {
-        if (!isPending) return;
+        if (!isDue()) return;
         long floor = TopicQueues.unusedOffset(shard.clock().currentTimeMillis());
-        shard.journal().append(new OffsetsRetired(floor));
+        shard.journal().append(new OffsetsRetired(OffsetsRetired.ALL_TOPICS, floor));
         isPending = false;
         shard.cycle().whenCommitted(null, () -> RestoreMarker.remove(disk));
-        LOG.info("The data was restored, so new messages of its topics get RocketMQ offsets from {} on", floor);
+        LOG.info("The data was restored, so new messages get RocketMQ offsets from {} on", floor);
     }
 }

@@ -17,6 +17,7 @@ import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.PositionEntry;
 import org.larchmq.broker.journal.PositionEntry.GroupMoved;
 import org.larchmq.broker.journal.PositionEntry.GroupQueuesSet;
+import org.larchmq.broker.journal.PositionEntry.OffsetsRetired;
 import org.larchmq.broker.journal.PositionEntry.PositionsCopied;
 import org.larchmq.broker.journal.PositionEntry.PositionsStarted;
 import org.larchmq.broker.journal.PositionEntry.QueueStart;
@@ -32,6 +33,7 @@ import org.larchmq.store.catalog.CatalogKey;
  * relocated, even on a full disk: a rebuilt catalog must never renumber. Each replica drops a block once its messages are gone.
  * <pre>
  * topic (catalog and head): topicId 4, {@link PositionCounters}, floor 8, trimmed 1, groups 4, per group: as GROUP_QUEUES_SET
+ * floor (catalog and head): 0 as topicId 4, floor of future topics 8
  * block (catalog):          topicId 4, loggedFrom 8, {@link PositionBlock}
  * </pre>
  */
@@ -52,6 +54,8 @@ public final class QueuePositions implements StatePart {
     private final Set<Integer> changedTopics = new HashSet<>();
     private final Set<PositionBlock> changedBlocks = new HashSet<>();
     private long nextKey;
+    /** The floor of topics whose positions have yet to start. */
+    private long floor;
 
     QueuePositions(Directory directory, Queues queues, Cursors cursors) {
         this.directory = directory;
@@ -72,11 +76,18 @@ public final class QueuePositions implements StatePart {
         else if (entry instanceof GroupQueuesSet set) setQueues(set);
         else if (entry instanceof PositionsCopied copy) relocate(physicalOffset, copy);
         else if (entry instanceof PositionsStarted started) start(started);
-        else if (entry instanceof PositionEntry.OffsetsRetired retired) raiseFloor(retired.floor());
+        else if (entry instanceof OffsetsRetired retired) retire(retired);
         else throw ShardState.noRule(entry);
     }
 
-    private void raiseFloor(long floor) {
+    private void retire(OffsetsRetired entry) {
+        changedTopics.add(entry.topicId());
+        if (entry.topicId() != OffsetsRetired.ALL_TOPICS) {
+            TopicPositions positions = topics.get(entry.topicId());
+            if (positions != null) positions.floor = entry.floor();
+            return;
+        }
+        floor = Math.max(floor, entry.floor());
         for (TopicPositions positions : topics.values()) positions.floor = Math.max(positions.floor, floor);
         changedTopics.addAll(topics.keySet());
     }
@@ -109,6 +120,7 @@ public final class QueuePositions implements StatePart {
         if (topic == null || !topic.isTopic()) return null;
         remove(topicId);
         TopicPositions positions = new TopicPositions(topic, next);
+        positions.floor = floor;
         topic.positions(positions);
         topics.put(topicId, positions);
         changedTopics.add(topicId);
@@ -278,7 +290,9 @@ public final class QueuePositions implements StatePart {
         for (int topicId : changedTopics) {
             CatalogKey key = new CatalogKey(TOPICS, topicId);
             TopicPositions positions = topics.get(topicId);
-            if (positions == null) into.deletes().add(key);
+            if (topicId == OffsetsRetired.ALL_TOPICS)
+                into.puts().put(key, writeFloor(new ByteWriter(16)).toByteArray());
+            else if (positions == null) into.deletes().add(key);
             else into.puts().put(key, writeTopic(positions, new ByteWriter(256)).toByteArray());
         }
         for (PositionBlock block : changedBlocks) {
@@ -314,6 +328,10 @@ public final class QueuePositions implements StatePart {
 
     @Override
     public void writeHead(SnapshotWriter head) {
+        if (floor > 0) {
+            writeFloor(head.begin(HEAD_RECORD));
+            head.end();
+        }
         for (TopicPositions positions : topics.values()) {
             writeTopic(positions, head.begin(HEAD_RECORD));
             head.end();
@@ -327,6 +345,10 @@ public final class QueuePositions implements StatePart {
         return true;
     }
 
+    private ByteWriter writeFloor(ByteWriter out) {
+        return out.putInt(OffsetsRetired.ALL_TOPICS).putLong(floor);
+    }
+
     private static ByteWriter writeTopic(TopicPositions positions, ByteWriter out) {
         positions.next.encode(out.putInt(positions.topic.id()));
         out.putLong(positions.floor).putByte(positions.isTrimmed ? 1 : 0).putInt(positions.groups.size());
@@ -335,11 +357,17 @@ public final class QueuePositions implements StatePart {
     }
 
     private void readTopic(ByteReader in) {
-        TopicPositions positions = start(in.getInt(), PositionCounters.decode(in));
-        long floor = in.getLong();
+        int topicId = in.getInt();
+        if (topicId == OffsetsRetired.ALL_TOPICS) {
+            floor = in.getLong();
+            changedTopics.add(topicId);
+            return;
+        }
+        TopicPositions positions = start(topicId, PositionCounters.decode(in));
+        long topicFloor = in.getLong();
         boolean isTrimmed = in.getByte() != 0;
         if (positions != null) {
-            positions.floor = floor;
+            positions.floor = topicFloor;
             positions.isTrimmed = isTrimmed;
         }
         for (int left = in.getInt(); left > 0; left--) setQueues(GroupQueuesSet.decode(in));

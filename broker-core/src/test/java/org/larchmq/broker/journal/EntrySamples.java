@@ -171,7 +171,7 @@ public final class EntrySamples {
                 new PositionEntry.PositionsCopied(7, cancelledId),
                 new PositionEntry.GroupMoved(8, 4, true, 9, BitSet.valueOf(new long[] {0x105})),
                 new PositionEntry.GroupQueuesSet(8, 0xF0, 1),
-                new PositionEntry.OffsetsRetired(1L << 47),
+                new PositionEntry.OffsetsRetired(7, 1L << 47),
                 new DeduplicationEntry.WindowTrimmed(7, 1000),
                 new DeduplicationEntry.WindowCopied(7, 3, 257, 256, cancelledId),
                 new ForwardEntry.DeadLettersPublished(7, 4, 9),

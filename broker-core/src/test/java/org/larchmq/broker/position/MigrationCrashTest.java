@@ -56,6 +56,17 @@ class MigrationCrashTest extends PositionedOrders {
                 .hasMessageContaining("not that of a copied message");
     }
 
+    @Test
+    void migrationIntoARestoredBrokerKeepsTheOffsets() {
+        open("");
+        restore(disk.afterPowerLoss());
+        copy(List.of(step(0)));
+        crashAndLoseCatalog();
+        copy(stepsUpTo(2));
+
+        assertThat(contents("", 0)).containsOnlyKeys(0L, 1L);
+    }
+
     private void copy(List<CopyStep> steps) {
         broker.administer(admin -> admin.changes().copyQueues("orders", steps, ""));
     }

@@ -317,6 +317,20 @@ class PositionsTest extends PositionedOrders {
     }
 
     @Test
+    void topicFirstUsedAfterTheBackupReusesNoOffset() {
+        restore(disk.afterPowerLoss());
+        relocateAll();
+        crashAndLoseCatalog();
+        restart();
+        open(GROUP);
+        send(3, in(0));
+
+        assertThat(commit(0, 2, ADVANCE).text()).isEmpty();
+        assertThat(numbersOf(read(GROUP, 0, 2))).containsExactly(1, 2, 3);
+        assertThat(range(GROUP, 0).lag()).isEqualTo(3);
+    }
+
+    @Test
     void largeBodyIsReadWhole() {
         open("");
         byte[] body = new byte[400_000];
