@@ -5,6 +5,9 @@ record Combination(ApiCall call, Fault fault, boolean failsOver) {
     /** Every option that bounds a call. */
     static final int TIMEOUT_MILLIS = 1_000;
 
+    /** For faults that the client notices by itself. It exceeds {@link #boundMillis}, so a call that relies on it fails. */
+    private static final int UNREACHED_TIMEOUT_MILLIS = 60_000;
+
     private static final int HEARTBEAT_MILLIS = 1_000;
     private static final int RESTORE_MILLIS = 15_000;
     private static final int RESTORE_IN_VAIN_MILLIS = 1_500;
@@ -23,8 +26,9 @@ record Combination(ApiCall call, Fault fault, boolean failsOver) {
 
     String uri(int port) {
         String broker = "tcp://127.0.0.1:" + port;
-        String options = "?connectTimeout=" + 2 * TIMEOUT_MILLIS + "&requestTimeout=" + TIMEOUT_MILLIS + "&sendTimeout="
-                + TIMEOUT_MILLIS + "&closeTimeout=" + TIMEOUT_MILLIS + "&heartbeat=" + HEARTBEAT_MILLIS;
+        int timeout = fault.isSilent() || fault.isForGood() ? TIMEOUT_MILLIS : UNREACHED_TIMEOUT_MILLIS;
+        String options = "?connectTimeout=" + 2 * timeout + "&requestTimeout=" + timeout + "&sendTimeout=" + timeout
+                + "&closeTimeout=" + TIMEOUT_MILLIS + "&heartbeat=" + HEARTBEAT_MILLIS;
         if (!call.options().isEmpty()) options += "&" + call.options();
         if (!failsOver) return broker + options;
         return "failover:(" + broker + ")" + options + "&initialReconnectDelay=10ms&maxReconnectDelay=100ms&timeout="
