@@ -21,6 +21,14 @@ final class Topics extends Fixture {
     }
 
     @Scenario
+    void runningProducerSendsToARecreatedTopic() throws Exception {
+        fill(createTopic(1), 0, 2);
+        api().deleteTopicInBroker(brokerAddress(), topic, DEADLINE_MILLIS);
+        List<String> sent = fill(createTopic(1), 0, 3);
+        member().start().expectExactly(sent);
+    }
+
+    @Scenario
     void topicHasManyQueues() throws Exception {
         List<String> sent = fill(createTopic(64), 0, 1);
         member().start().expectExactly(sent);

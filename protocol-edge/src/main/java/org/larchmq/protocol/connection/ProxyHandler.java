@@ -105,7 +105,10 @@ final class ProxyHandler implements ProtocolHandler {
             session.client().useCredit();
             output.reportDeletions();
         }
-        if (in.remaining() > 0 && ProxyCodec.flag(in)) session.client().wantPositions();
+        if (in.remaining() > 0 && ProxyCodec.flag(in)) {
+            session.client().wantPositions();
+            output.reportDeletions();
+        }
         output.begin(Event.WELCOME).putByte(ProxyFrames.REVISION);
         session.followRoutes();
         connection.schedule(() -> heartbeat(output), ProxyFrames.HEARTBEAT_MILLIS);

@@ -157,9 +157,14 @@ public final class EdgeSession {
     public void useProducerCredit() {
         channel.client().useCredit();
         // a message on the old handle would be refused, although it was sent within credit
+        onDestinationDeleted(this::discardCredit);
+    }
+
+    /** Drops the handle of each destination that is deleted, so that the next send opens it again, and tells the one listener. */
+    public void onDestinationDeleted(Consumer<Address> listener) {
         channel.onDestinationDeleted(address -> {
             destinations.release(address);
-            discardCredit(address);
+            listener.accept(address);
         });
     }
 

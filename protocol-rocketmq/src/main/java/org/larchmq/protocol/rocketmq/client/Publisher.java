@@ -72,6 +72,7 @@ public final class Publisher {
         this.connection = connection;
         this.session = session;
         session.wantPositions();
+        session.onDestinationDeleted(deleted -> prepared.values().remove(deleted));
     }
 
     /**
