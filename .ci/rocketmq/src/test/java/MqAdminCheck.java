@@ -99,6 +99,14 @@ public final class MqAdminCheck {
         if (MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V5"))
             expect("setConsumeMode -c DefaultCluster -t $topic -g popping -m POP", "success");
         expect("getConsumerConfig -g $group", "groupName ?= $group", "retryMaxTimes ?= 16");
+        if (MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V5")) {
+            expect("resetOffsetByTime -g $group -t $topic -s 1", "^\\S+ 1 0$");
+            String broker = producer.getDefaultMQProducerImpl()
+                    .getmQClientFactory()
+                    .findBrokerAddressInPublish(queue.getBrokerName());
+            expect("resetOffsetByTime -g $group -t $topic -s 1 -q 1 -o 3 -b " + broker, "offset to 3");
+            expect("consumerProgress -g $group -t $topic", "^$topic \\S+ 1 4 3 1 ");
+        }
         expect("resetOffsetByTime -g $group -t $topic -s " + middleMillis, "^\\S+ 0 0$", "^\\S+ 1 2$");
         consumer.subscribe(TOPIC, "paid");
         consumer.setConsumeThreadMin(1);

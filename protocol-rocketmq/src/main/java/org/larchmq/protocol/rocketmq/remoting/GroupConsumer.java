@@ -48,6 +48,7 @@ final class GroupConsumer {
     private final ArrayDeque<Runnable> awaitingSubscriptions = new ArrayDeque<>(0);
     private Heartbeat.@Nullable Group described;
     private long heartbeats;
+    private boolean hasPulled;
     private boolean isClosed;
 
     /** @param reported gets a description that the client has given outside a heartbeat */
@@ -155,6 +156,7 @@ final class GroupConsumer {
     }
 
     void pull(String topic, Pull pull, Response response) {
+        hasPulled = true;
         membership.checkAdmitted();
         if (filterFor(topic, pull) != null) {
             read(topic, pull, response);
@@ -260,7 +262,9 @@ final class GroupConsumer {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
                     "the broker keeps no offsets for broadcasting consumers and RocketMQ's tools; use another group");
-        reader(topic).offsets().commit(queueId, offset, isPush() ? CommitMode.ADVANCE : CommitMode.SET, response);
+        GroupOffsets offsets = reader(topic).offsets();
+        if (described == null && !hasPulled && !response.isOneWay()) offsets.commitAsTool(queueId, offset, response);
+        else offsets.commit(queueId, offset, isPush() ? CommitMode.ADVANCE : CommitMode.SET, response);
     }
 
     void close() {

@@ -193,6 +193,20 @@ final class GroupOffsets {
         });
     }
 
+    /** A pending reset refuses the commits of consumers. A tool's commit replaces it, if its user may reset the group. */
+    void commitAsTool(int queueId, long offset, Response response) {
+        noteCommit(queueId, PositionRequest.NONE);
+        Consumer<Answer> respond = response.unlessRefused(response::succeed);
+        ask(new PositionRequest.Commit(topic, subscription, queueId, offset, CommitMode.SET), answer -> {
+            if (answer instanceof Answer.Refused refused && refused.code() == ErrorCode.ILLEGAL_STATE) {
+                var reset = new PositionRequest.Commit(topic, subscription, queueId, offset, CommitMode.RESET);
+                ask(reset, second -> respond.accept(second instanceof Answer.Refused ? refused : second));
+            } else {
+                respond.accept(answer);
+            }
+        });
+    }
+
     /** Returns false if the commit repeats the previous one. */
     private boolean noteCommit(int queueId, long offset) {
         if (queueId < 0 || queueId >= committed.length) return true;
