@@ -112,6 +112,7 @@ public final class StoredForm {
             default -> {
                 if (SystemProperties.isReserved(name)) return false;
                 builder.property(name, value);
+                return rocketName(name).equals(name);
             }
         }
         return true;

@@ -71,6 +71,15 @@ class SendDecodingTest {
     }
 
     @Test
+    void userPropertiesWithJmsNamesAreDeliveredUnderThoseNames() {
+        Map<String, String> properties = Map.of("JMSXGroupID", "g", "JMS_LARCH_TAG", "t", "JMS_LARCH_KEYS", "k");
+        ByteBuffer empty = ByteBuffer.allocate(0);
+        var message = new RocketMessage(properties, empty, 0, 0, empty, 0, 0, 0);
+        var stored = new MessageReader(StoredForm.toBuilder(message).encode(1, 1, empty), null);
+        assertThat(StoredForm.read(stored).properties()).containsAllEntriesOf(properties);
+    }
+
+    @Test
     void furtherKeysGetNoPropertyThatAnOlderLeaderWouldDeliver() {
         String keys = "key ".repeat(MessageKeys.MAX_WORDS) + "last";
         ByteBuffer empty = ByteBuffer.allocate(0);
