@@ -95,6 +95,16 @@ class RocketMqImportTest {
     }
 
     @Test
+    void aReadOnlyTopicIsReportedAsWritableHere() throws Exception {
+        source.create("archive", 0);
+        source.perm = 4;
+        assertThat(migrate(ExitCodes.OK)).contains("archive is read-only on RocketMQ", "topic://archive readOnly true");
+        assertThat(broker.larchmq("destination", "set", "topic://archive", "readOnly", "true")
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
     void retriesWaitForTheirGroupAndLateMessagesAreAppended() throws Exception {
         fillWithFailures("jobs", "workers");
         source.create("SCHEDULE_TOPIC_XXXX", 0);

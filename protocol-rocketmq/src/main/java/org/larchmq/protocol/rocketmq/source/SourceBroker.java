@@ -22,7 +22,7 @@ public final class SourceBroker implements Closeable {
     private static final int GET_ALL_TOPICS = 21, GET_MAX_OFFSET = 30, GET_MIN_OFFSET = 31;
     private static final int GET_ALL_OFFSETS = 43, GET_CONSUMER_CONNECTIONS = 203;
     private static final int CONSUMER_NOT_ONLINE = 206;
-    private static final int READABLE = 4;
+    private static final int READABLE = 4, WRITABLE = 2;
     private static final Set<String> SYSTEM_TOPICS = Set.of(
             "TBW102",
             "SCHEDULE_TOPIC_XXXX",
@@ -162,5 +162,9 @@ public final class SourceBroker implements Closeable {
     @Override
     public void close() throws IOException {
         client.close();
+    }
+
+    public boolean isWritable(String topic) {
+        return (topics.object(topic).number("perm", 0) & WRITABLE) != 0;
     }
 }

@@ -31,6 +31,8 @@ public final class FakeRocketMq implements AutoCloseable {
 
     /** The groups that have a connected consumer. */
     public final Set<String> online = ConcurrentHashMap.newKeySet();
+
+    public volatile int perm = 6;
     /** Once this many more pulls are answered, each request ends its connection. */
     public final AtomicInteger pullsUntilOutage = new AtomicInteger(Integer.MAX_VALUE);
 
@@ -124,7 +126,7 @@ public final class FakeRocketMq implements AutoCloseable {
                 table(
                         "topicConfigTable",
                         topics,
-                        queues -> "{perm:6,readQueueNums:%1$d,writeQueueNums:%1$d}".formatted(queues.size()));
+                        queues -> "{perm:%2$d,readQueueNums:%1$d,writeQueueNums:%1$d}".formatted(queues.size(), perm));
             case 43 -> table("offsetTable", offsets, Function.identity());
             case 26 -> Reply.of("messageDelayLevel=1s");
             case 45 -> Reply.of("{offsetTable:{1:0}}");

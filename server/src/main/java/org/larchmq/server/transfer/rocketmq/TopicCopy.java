@@ -130,6 +130,11 @@ final class TopicCopy {
             notices.accept(name + " has read-only queues on RocketMQ. Here producers use all " + queues.size()
                     + ", until you lower its rocketmq.queues");
         }
+        // operators also use this permission to stop producers for the switch
+        if (queues.stream().noneMatch(queue -> queue.broker().isWritable(name))) {
+            notices.accept(name + " is read-only on RocketMQ, and writable here. To refuse producers, run 'larchmq"
+                    + " destination set topic://" + name + " readOnly true' after the import");
+        }
         if (options.isDryRun()) return;
         if (ROCKETMQ_QUEUES.read(target.setting(ROCKETMQ_QUEUES).value()) != queues.size())
             target.set(ROCKETMQ_QUEUES, Integer.toString(queues.size()));
