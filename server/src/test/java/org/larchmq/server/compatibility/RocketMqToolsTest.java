@@ -353,6 +353,8 @@ class RocketMqToolsTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() ->
                         main.items("placement list").stream().allMatch(rule -> "stable".equals(rule.get("phase"))));
+        call(UPDATE_TOPIC, "writeQueueNums", 2);
+        assertThat(call(ROUTE)).contains("\"readQueueNums\":4");
         call(UPDATE_TOPIC, "writeQueueNums", 16);
         switchModes(main);
         createBacklog(main, 16);

@@ -115,6 +115,11 @@ public final class AdminSession {
         return this.<Boolean>await(connection, done -> done.accept(session.hasOtherShards()));
     }
 
+    boolean isShardedWithPositions() {
+        return this.<Boolean>await(
+                connection, done -> done.accept(session.hasOtherShards() && session.supportsPositions()));
+    }
+
     /** @param subscription empty for none */
     List<Range> ranges(String topic, String subscription) {
         return ((PositionAnswer.Queues) positions(new PositionRequest.Describe(topic, subscription))).ranges();

@@ -94,6 +94,7 @@ public final class TopicAdmin {
         Topics.address(topic);
         boolean isStrict = session.may(Permission.MANAGE, topic);
         if (isStrict) checkSupported(topic, request);
+        if (isStrict && session.may(Permission.CREATE, topic)) chooseQueuesOfNewTopic(topic, request);
         if (!isStrict
                 || session.may(Permission.SEND, topic)
                 || !session.broker().exists(topic)) create(topic);
@@ -107,6 +108,13 @@ public final class TopicAdmin {
             session.logRefusal("the options of a createTopic call for '" + topic + "' were not applied", e);
             return "its options were not applied: " + e.getMessage();
         }
+    }
+
+    /** A placed topic never gives up a read queue, so it must not be created with the default number. */
+    private void chooseQueuesOfNewTopic(String topic, Json request) {
+        long queues = request.number("writeQueueNums", 0);
+        if (queues > 0 && session.isShardedWithPositions() && !session.broker().exists(topic))
+            session.broker().set(topic, TopicCatalog.QUEUES, Long.toString(queues));
     }
 
     /** Operators of RocketMQ 4 make a dead-letter topic readable before they read it. */
