@@ -154,7 +154,8 @@ final class ChangeCoordinator {
         return ShardReport.abridge(
                 queueMaps.changedBy(ownership.routes().with(rules)),
                 map -> "the topic '" + map.topic() + "' grows to " + map.size() + " RocketMQ read queues; a"
-                        + " consumer that stores its own offsets must read the new ones from their beginning");
+                        + " consumer that stores its own offsets must read the new ones from their beginning, and a"
+                        + " group that is created or reset later reads old and new queues side by side, out of order");
     }
 
     /** Writes rules, together with the definitions of the durable subscriptions that thereby leave main or return to it. */

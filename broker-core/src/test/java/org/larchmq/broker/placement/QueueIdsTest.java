@@ -154,7 +154,8 @@ class QueueIdsTest {
     @Test
     void recreatedPartitionGetsNewIdsWhichOutliveTheLastOtherShard() {
         open("main");
-        assertThat(place("b").details()).anyMatch(line -> line.contains("grows to 4 RocketMQ read queues"));
+        assertThat(place("b").details())
+                .anyMatch(line -> line.contains("grows to 4 RocketMQ read queues") && line.contains("out of order"));
         prune();
         place("main");
         assertThat(send("main", new Draft())).isEqualTo(new PositionAnswer.At(4, 0));
