@@ -76,7 +76,7 @@ class RocketMqToolsTest {
         call(UPDATE_TOPIC, "writeQueueNums", 1);
         call(UPDATE_TOPIC, "writeQueueNums", 2);
         call(UPDATE_TOPIC, "writeQueueNums", 128);
-        call(UPDATE_TOPIC, "perm", 4);
+        assertRefused("manage", UPDATE_TOPIC, "perm", 4);
         assertThat(call(ROUTE)).contains("\"writeQueueNums\":1", "\"perm\":6");
 
         grant("manage");

@@ -92,6 +92,8 @@ public final class TopicAdmin {
         String topic = request.text("topic");
         if (GroupTopicNames.isGroupTopic(topic)) return keepUnchanged(topic, request);
         Topics.address(topic);
+        // an application's call cannot ask for another perm, so this one comes from a tool
+        if (request.number("perm", READ_WRITE) != READ_WRITE) session.require(Permission.MANAGE, topic);
         boolean isStrict = session.may(Permission.MANAGE, topic);
         if (isStrict) checkSupported(topic, request);
         if (isStrict && session.may(Permission.CREATE, topic)) chooseQueuesOfNewTopic(topic, request);
