@@ -105,6 +105,24 @@ class RocketMqImportTest {
     }
 
     @Test
+    void queuesThatAreAddedBetweenRunsAreReportedIfKeysChangeQueue() throws Exception {
+        AdministeredBroker shared = broker;
+        try (AdministeredBroker own = start("two-brokers");
+                FakeRocketMq second = new FakeRocketMq()) {
+            broker = own;
+            source.register(second);
+            second.create("growing", 0, 0);
+            source.create("growing", 0, 0);
+            assertThat(migrate(ExitCodes.OK)).doesNotContain("overtake");
+            source.create("growing", 0, 0, 0);
+            assertThat(migrate(ExitCodes.OK, "--dry-run")).contains("overtake");
+            for (int run = 0; run < 2; run++) assertThat(migrate(ExitCodes.OK)).contains("overtake");
+        } finally {
+            broker = shared;
+        }
+    }
+
+    @Test
     void retriesWaitForTheirGroupAndLateMessagesAreAppended() throws Exception {
         fillWithFailures("jobs", "workers");
         source.create("SCHEDULE_TOPIC_XXXX", 0);

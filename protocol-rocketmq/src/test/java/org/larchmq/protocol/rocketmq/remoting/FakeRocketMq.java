@@ -33,6 +33,7 @@ public final class FakeRocketMq implements AutoCloseable {
     public final Set<String> online = ConcurrentHashMap.newKeySet();
 
     public volatile int perm = 6;
+    private volatile String otherBrokers = "";
     /** Once this many more pulls are answered, each request ends its connection. */
     public final AtomicInteger pullsUntilOutage = new AtomicInteger(Integer.MAX_VALUE);
 
@@ -56,6 +57,11 @@ public final class FakeRocketMq implements AutoCloseable {
         Thread thread = new Thread(this::serve, "fake-rocketmq");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Lists another instance as the broker "b". */
+    public void register(FakeRocketMq other) {
+        otherBrokers = ",\"b\":{\"brokerAddrs\":{0:\"" + other.address() + "\"}}";
     }
 
     public String address() {
@@ -121,7 +127,9 @@ public final class FakeRocketMq implements AutoCloseable {
         Queue queue = topics.getOrDefault(fields.text("topic"), List.of(new Queue(0, List.of())))
                 .get((int) fields.number("queueId", 0));
         return switch (code) {
-            case 106 -> Reply.of("{\"brokerAddrTable\":{\"a\":{\"brokerAddrs\":{0:\"" + address() + "\"}}}}");
+            case 106 ->
+                Reply.of("{\"brokerAddrTable\":{\"a\":{\"brokerAddrs\":{0:\"" + address() + "\"}}" + otherBrokers
+                        + "}}");
             case 21 ->
                 table(
                         "topicConfigTable",

@@ -92,6 +92,7 @@ final class TopicCopy {
         long oldestMillis = merge.oldestMillis().orElse(0);
         if (oldestMillis > 0) retainFrom(oldestMillis);
         addQueues();
+        warnIfKeysChangeQueue();
         if (options.isDryRun()) return;
         copyOffsets(); // a group must exist before its messages, or retention could delete them
         QueueMerge.Addressing addressing = message -> Map.of(
@@ -143,6 +144,23 @@ final class TopicCopy {
         }
         target.flush();
         target.reload();
+    }
+
+    /** A producer chooses by the index among the write queues, so each must have that index as its number here. */
+    private void warnIfKeysChangeQueue() {
+        int nextNumber = target.sources().size();
+        for (int index = 0; index < queues.size(); index++) {
+            SourceQueue queue = queues.get(index);
+            int number = target.sources().contains(queue.name())
+                    ? target.cursor(queue).queue()
+                    : nextNumber++;
+            if (number != index || queue.id() >= queue.broker().writeQueues(name)) {
+                notices.accept(
+                        name + " has other write queues here than on RocketMQ, so a key's new messages can overtake"
+                                + " its backlog. If their order matters, let the consumers catch up before you start the producers");
+                return;
+            }
+        }
     }
 
     private void copyOffsets() throws IOException {
