@@ -46,7 +46,7 @@ public sealed interface PositionEntry extends Entry {
     EntryKind OFFSETS_RETIRED = new EntryKind(
                     105,
                     "OFFSETS_RETIRED",
-                    "floor 8: in all topics that have positions, no further message gets an offset below this one",
+                    "topicId 4 (0 for all present and future topics), floor 8: no further message gets an offset below this one",
                     in -> new OffsetsRetired(in.getInt(), in.getLong()))
             .since(FeatureLevel.V3);
 
