@@ -1,5 +1,6 @@
 package org.larchmq.broker;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -203,6 +204,18 @@ public final class ShardedCluster implements AutoCloseable {
     public void stop(String shard) {
         inParallel(
                 replicas.stream().filter(replica -> replica.shard.equals(shard)).toList(), ShardedCluster::shutDown);
+    }
+
+    /** Shuts a shard down and moves its data aside, so that its name can be used again. */
+    public void discard(String shard) throws IOException {
+        stop(shard);
+        for (Replica replica : replicas) {
+            if (!replica.shard.equals(shard)) continue;
+            Files.move(
+                    replica.data,
+                    Files.createTempDirectory(directory, "discarded").resolve("data"));
+            replicas.remove(replica);
+        }
     }
 
     /** Shuts only the leader of a shard down. */

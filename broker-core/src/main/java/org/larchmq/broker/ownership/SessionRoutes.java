@@ -1,5 +1,6 @@
 package org.larchmq.broker.ownership;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,13 @@ import org.larchmq.routing.Routes;
  * <p>A handle stands for a destination and a route version; that of version 0 is the destination's id. After a seal every
  * send on an older handle is refused, whatever its slot, so that none can overtake a refused one. A session that does not
  * follow routes may use only destinations that are wholly on this shard.
+ *
+ * <p>A route returns to an earlier version when its rule is dropped, as all are with the last other shard. The handles of that
+ * version then work again, because clients of release 0.3 still have them cached.
  */
 @NullMarked
 public final class SessionRoutes {
-    /** In place of a handle or destination id: this shard does not take the message. */
+    /** In place of a destination id: this shard does not take the message. */
     public static final int STALE = Integer.MAX_VALUE;
 
     private static final int NO_DESTINATION = -1;
@@ -35,6 +39,8 @@ public final class SessionRoutes {
     private final SessionOutput output;
     private final Map<Integer, Handle> handles = new HashMap<>(0);
     private final Map<Integer, Target> targets = new HashMap<>(0);
+    private final MovedHandles moved = new MovedHandles();
+    private final Reopener reopener;
     private @Nullable Handle lastUsed;
     private String lastRefused = "";
 
@@ -46,12 +52,22 @@ public final class SessionRoutes {
     private long awaitedVersion;
     private long awaitedSinceNanos;
 
+    /** Opens a destination for the session, without a request from its client. */
+    public interface Reopener {
+        /** Returns null if the destination does not exist. */
+        @Nullable
+        Destination reopen(DestinationKind kind, String name);
+    }
+
     private record Handle(int number, Target target, long version) {}
 
     /** A destination that the session has opened. */
     private final class Target {
         final Destination destination;
         final Map<Long, Integer> numbersByVersion = new HashMap<>(2);
+        /** Includes the handles from before the destination moved away and back. */
+        final List<Handle> handles = new ArrayList<>(1);
+
         Route route;
         boolean isWritable;
         long staleBelow;
@@ -65,14 +81,15 @@ public final class SessionRoutes {
         void update() {
             route = ownership.routes().route(destination.name());
             isWritable = isWritable(route);
-            if (!ownership.isSharded()) staleBelow = 0;
+            staleBelow = Math.min(staleBelow, route.version());
             if (route.rule().phase() == PlacementRule.Phase.SEALING
                     && route.givers().contains(ownership.self()))
                 staleBelow = route.rule().fence();
         }
     }
 
-    public SessionRoutes(Ownership ownership, SessionOutput output) {
+    public SessionRoutes(Ownership ownership, SessionOutput output, Reopener reopener) {
+        this.reopener = reopener;
         this.ownership = ownership;
         this.output = output;
     }
@@ -114,6 +131,17 @@ public final class SessionRoutes {
             if (!targets.containsKey(destination.id())) register(destination, 0, 0);
         }
         targets.values().forEach(Target::update);
+        moved.snapshot().forEach(this::reopenIfCurrent);
+    }
+
+    /** Without a destination the handle becomes unknown, as after a deletion, and its client opens a new one. */
+    private void reopenIfCurrent(int number, MovedHandles.Key key) {
+        Route route = ownership.routes().route(key.name());
+        if (route.version() != key.version() || !isWritable(route)) return;
+        moved.remove(number);
+        Destination destination = reopener.reopen(key.kind(), key.name());
+        if (destination != null)
+            add(new Handle(number, targetOf(destination, route.rule().fence()), key.version()));
     }
 
     // ---- opening
@@ -134,7 +162,9 @@ public final class SessionRoutes {
 
     /** Throws unless the session may open a handle with this version. Returns whether the destination belongs on this shard. */
     public boolean checkOpen(DestinationKind kind, String name, long version) {
-        if (version > ownership.published().version() && !keepsItsSlots(name)) {
+        // after a restart, the routes of the only remaining shard have version 0
+        long known = ownership.isSharded() ? ownership.published().version() : ownership.nextVersion() - 1;
+        if (version > known && !keepsItsSlots(name)) {
             throw new ProtocolException(
                     ErrorCode.STALE_ROUTE,
                     "shard '" + ownership.self() + "' does not have version " + version
@@ -171,42 +201,61 @@ public final class SessionRoutes {
         return new Answer.Opened(number, destination.name(), version > 0 && !ownership.isOrdered(destination));
     }
 
+    /** Returns a handle for a destination that is placed elsewhere. Sends on it are stale. */
+    public Answer.Opened openMoved(DestinationKind kind, String name, long version) {
+        return new Answer.Opened(moved.open(new MovedHandles.Key(kind, name, version), () -> nextNumber--), name);
+    }
+
     private int register(Destination destination, long version, long fence) {
-        Target target = targets.computeIfAbsent(destination.id(), id -> {
+        Target target = targetOf(destination, fence);
+        int number = target.numbersByVersion.computeIfAbsent(
+                version, absent -> version == 0 ? destination.id() : nextNumber--);
+        add(new Handle(number, target, version));
+        return number;
+    }
+
+    private Target targetOf(Destination destination, long fence) {
+        return targets.computeIfAbsent(destination.id(), id -> {
             Target added = new Target(destination);
             added.staleBelow = fence;
             return added;
         });
-        int number = target.numbersByVersion.computeIfAbsent(
-                version, absent -> version == 0 ? destination.id() : nextNumber--);
-        handles.put(number, new Handle(number, target, version));
-        return number;
+    }
+
+    private void add(Handle handle) {
+        if (handles.put(handle.number, handle) == null) handle.target.handles.add(handle);
     }
 
     public int handleCount() {
-        return handles.size();
+        return handles.size() + moved.size();
     }
 
     /** Closes a handle, and returns whether it was the last one of its destination. */
     public boolean close(int number) {
         lastUsed = null;
+        moved.remove(number);
         Handle handle = handles.remove(number);
         if (handle == null) return !targets.containsKey(number);
-        handle.target.numbersByVersion.remove(handle.version);
-        return handle.target.numbersByVersion.isEmpty();
+        handle.target.numbersByVersion.remove(handle.version, number);
+        handle.target.handles.remove(handle);
+        return handle.target.handles.isEmpty();
     }
 
     /** Drops the handles of a destination. If it was deleted because it has moved, they remain, so that sends are rerouted. */
     public void forget(Destination destination) {
         lastUsed = null;
         Target target = targets.remove(destination.id());
-        if (target != null && (target.isWritable || !follows))
-            target.numbersByVersion.values().forEach(handles::remove);
+        if (target == null) return;
+        for (Handle handle : target.handles) {
+            handles.remove(handle.number);
+            if (follows && !target.isWritable)
+                moved.add(handle.number, new MovedHandles.Key(destination.kind(), destination.name(), handle.version));
+        }
     }
 
     /** For a handle without a destination: whether that is on another shard now, rather than deleted. */
     public boolean hasMoved(int number) {
-        return follows && (number == STALE || find(number) != null);
+        return moved.contains(number);
     }
 
     // ---- sending
@@ -219,9 +268,9 @@ public final class SessionRoutes {
 
     /** Returns the id of the destination that takes a message, or {@link #STALE}. */
     public int resolve(int number, MessageRef message) {
-        if (handles.isEmpty()) return number == STALE && !follows ? NO_DESTINATION : number;
+        if (handleCount() == 0) return number == STALE && !follows ? NO_DESTINATION : number;
         Handle handle = find(number);
-        if (handle == null) return targets.containsKey(number) ? STALE : number;
+        if (handle == null) return targets.containsKey(number) || moved.contains(number) ? STALE : number;
         Target target = handle.target;
         if (accepts(handle, message)) return target.destination.id();
         lastRefused = target.destination.name();
@@ -230,7 +279,7 @@ public final class SessionRoutes {
 
     /** Returns a view of the messages with destination ids in place of handles. */
     public Messages resolve(Messages messages) {
-        if (handles.isEmpty()) return messages;
+        if (handleCount() == 0) return messages;
         return new Messages() {
             @Override
             public int count() {

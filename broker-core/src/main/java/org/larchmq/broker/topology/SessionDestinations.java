@@ -78,7 +78,7 @@ public final class SessionDestinations {
         this.client = client;
         this.guard = guard;
         this.topology = topology;
-        this.routes = new SessionRoutes(topology.ownership(), client.output());
+        this.routes = new SessionRoutes(topology.ownership(), client.output(), this::reopen);
         this.state = state;
         this.cycle = cycle;
         topology.removal().joined(this);
@@ -200,7 +200,7 @@ public final class SessionDestinations {
                 return remember(findOrCreate(kind, name), routeVersion);
             // a former owner must still answer resends, but does not create the destination again
             guard.require(useOf(kind, name), kind, name);
-            return new Answer.Opened(SessionRoutes.STALE, name);
+            return routes.openMoved(kind, name, routeVersion);
         });
     }
 
@@ -278,12 +278,22 @@ public final class SessionDestinations {
     }
 
     private Answer.Opened remember(Destination destination, long routeVersion) {
-        if (!opened.containsKey(destination.id())) {
-            Handle handle = new Handle(guard.permitFor(destination, owns(destination)));
-            opened.put(destination.id(), handle);
-            topology.holders().add(destination, handle);
-        }
+        hold(destination);
         return routes.open(destination, routeVersion);
+    }
+
+    /** Needs no permission, because each send is checked. */
+    private Destination reopen(DestinationKind kind, String name) {
+        Destination existing = state.find(kind.isTopic(), name);
+        if (existing != null) hold(existing);
+        return existing;
+    }
+
+    private void hold(Destination destination) {
+        if (opened.containsKey(destination.id())) return;
+        Handle handle = new Handle(guard.permitFor(destination, owns(destination)));
+        opened.put(destination.id(), handle);
+        topology.holders().add(destination, handle);
     }
 
     public void close(int number) {
