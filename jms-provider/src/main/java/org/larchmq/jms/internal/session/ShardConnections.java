@@ -172,7 +172,11 @@ final class ShardConnections {
     }
 
     private void publish(Routes next) {
+        // Dropping a rule returns its routes to an earlier version, whose cached handles may be obsolete.
+        boolean dropsRule = routes.rules().stream()
+                .anyMatch(rule -> next.rule(rule.pattern()).isEmpty());
         for (ShardConnection shard : all()) {
+            if (dropsRule) shard.destinations().mayBeGone();
             if (!isClosing || !shard.link().isSuspended()) shard.follow(next);
         }
         routes = next;

@@ -67,6 +67,7 @@ public final class FakeBroker implements AutoCloseable {
     private boolean confirmsSends;
     private FrameType lastRead;
     private volatile boolean welcomes = true;
+    private final AtomicInteger opens = new AtomicInteger();
     private final AtomicInteger lostAtBirth = new AtomicInteger();
 
     /** One frame from the client. */
@@ -296,6 +297,7 @@ public final class FakeBroker implements AutoCloseable {
             int id = frame.body().getInt();
             return new Frames.Reply(id, ErrorCode.OK, "", ReclaimFrame.RETURN_PREFETCH, "")::encode;
         }
+        if (frame.type() == FrameType.OPEN_DESTINATION) opens.incrementAndGet();
         return answered.contains(frame.type()) ? replyTo(frame, ErrorCode.OK, "") : null;
     }
 
@@ -425,6 +427,11 @@ public final class FakeBroker implements AutoCloseable {
     /** How many frames of the type have come and were not expected. */
     long count(FrameType type) {
         return frames.stream().filter(frame -> frame.type() == type).count();
+    }
+
+    /** How many OPEN_DESTINATION requests have arrived. */
+    int opens() {
+        return opens.get();
     }
 
     /** From now on a HELLO is not answered. */

@@ -103,6 +103,21 @@ class ReroutingTest {
         assertThat(broker.count(FrameType.SEND)).isZero();
     }
 
+    @Test
+    void aHandleIsOpenedAgainWhenItsRouteVersionReturns() throws Exception {
+        open("60s");
+        assertThat(broker.opens()).isOne();
+        push(SEALED.cancel(3));
+        broker.send(out -> RouteFrames.encodeRoutes(new Routes(4, List.of(), List.of(), List.of()), out));
+        Await.until(
+                "the rule is gone", () -> connection.core().shards().routes().version() == 4);
+
+        sendAsync(1);
+        arrivals(1);
+        broker.confirm(1, 1);
+        assertThat(broker.opens()).isEqualTo(2);
+    }
+
     private void push(PlacementRule rule) throws Exception {
         broker.send(
                 out -> RouteFrames.encodeRoutes(new Routes(rule.version(), List.of(), List.of(rule), List.of()), out));
