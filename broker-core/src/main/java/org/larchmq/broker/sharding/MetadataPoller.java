@@ -47,7 +47,10 @@ final class MetadataPoller {
 
     private void pollMain() {
         MetadataRecords records = core.state().metadata();
-        if (directory.isRetired()) return;
+        if (directory.isRetired()) {
+            reportSettled();
+            return;
+        }
         long main = directory.shard(ShardInfo.MAIN).map(ShardInfo::storeId).orElse(ShardNetwork.ANY_STORE);
         // another store of main answers only if it has replaced the recorded one
         long target = directory.leader(ShardInfo.MAIN).isPresent() ? main : ShardNetwork.ANY_STORE;
@@ -59,6 +62,21 @@ final class MetadataPoller {
                 network.sharedSettings(),
                 core.journal().featureLevel());
         calls.call(ShardInfo.MAIN, target, ShardService.METADATA, poll.encode(), result -> replied(poll, result));
+    }
+
+    /**
+     * Lets participants roll back the parts that this shard has left undecided. The check before a removal cannot do that,
+     * because a shard goes on deciding until it learns of the removal. Repeats until the broker stops.
+     */
+    private void reportSettled() {
+        if (core.state().crossShard().size() > 0) {
+            core.cycle().runLater(RETRY_MILLIS, this::poll);
+            return;
+        }
+        byte[] request = new MetadataRequest.Settled(directory.storeId()).encode();
+        calls.call(ShardInfo.MAIN, ShardService.METADATA, request, result -> {
+            if (result instanceof CallResult.Unavailable) core.cycle().runLater(RETRY_MILLIS, this::poll);
+        });
     }
 
     private void replied(MetadataRequest.Poll poll, CallResult result) {

@@ -74,6 +74,14 @@ public sealed interface MetadataRequest {
         }
     }
 
+    /** Type 6: tells main that a retired store has no unconfirmed commit decision. The reply is one byte, 1 if it is recorded. */
+    record Settled(long storeId) implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return new ByteWriter(16).putByte(6).putLong(storeId).toByteArray();
+        }
+    }
+
     /** The reply to a request that has a yes or no answer. */
     static CallResult reply(boolean yes) {
         return new CallResult.Answered(new byte[] {(byte) (yes ? 1 : 0)});
@@ -98,6 +106,7 @@ public sealed interface MetadataRequest {
             case 3 -> new Fetch();
             case 4 -> new IsRetired(in.getLong());
             case 5 -> new CatchUp(in.getLong(), in.getLong(), in.getLong());
+            case 6 -> new Settled(in.getLong());
             default -> throw ProtocolException.malformed("unknown metadata request");
         };
     }

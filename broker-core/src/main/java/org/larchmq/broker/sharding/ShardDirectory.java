@@ -72,6 +72,11 @@ public final class ShardDirectory {
         listeners.add(listener);
     }
 
+    /** Whether a shard was removed, and has reported that all its commit decisions had reached their participants. */
+    public boolean isRemovedAndSettled(String name) {
+        return shard(name).isEmpty() && ShardRecords.isSettled(records, name);
+    }
+
     /** Whether the local shard has been removed or replaced. */
     public boolean isRetired() {
         return ShardRecords.isRetired(records, self.storeId());

@@ -1,6 +1,7 @@
 package org.larchmq.broker.sharding;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +18,15 @@ import org.larchmq.message.Utf8;
  * | cluster          | id 8 of the whole cluster: the first store id of main    |
  * | shards/NAME      | a {@link ShardInfo}                                      |
  * | retired/STORE_ID | the name of the shard whose store was removed or replaced |
+ * | settled/STORE_ID | 1: that retired store has left no unconfirmed decision   |
  * </pre>
  */
 @NullMarked
 public final class ShardRecords {
     static final String CLUSTER = "cluster";
     private static final String SHARDS = "shards/";
+    private static final String RETIRED = "retired/";
+    private static final String SETTLED = "settled/";
 
     private ShardRecords() {}
 
@@ -60,7 +64,21 @@ public final class ShardRecords {
         return Map.of(key(shard.name()), new byte[0], retiredKey(shard.storeId()), Utf8.encode(shard.name()));
     }
 
+    static Map<String, byte[]> settle(long storeId) {
+        return Map.of(SETTLED + Long.toHexString(storeId), new byte[] {1});
+    }
+
+    /** Whether a shard has retired stores, and all are settled. Transactions do not say which of them coordinated. */
+    static boolean isSettled(MetadataRecords records, String shard) {
+        byte[] name = Utf8.encode(shard);
+        List<String> stores = records.under(RETIRED).entrySet().stream()
+                .filter(record -> Arrays.equals(record.getValue(), name))
+                .map(record -> record.getKey().substring(RETIRED.length()))
+                .toList();
+        return !stores.isEmpty() && stores.stream().allMatch(store -> records.get(SETTLED + store).length > 0);
+    }
+
     private static String retiredKey(long storeId) {
-        return "retired/" + Long.toHexString(storeId);
+        return RETIRED + Long.toHexString(storeId);
     }
 }

@@ -173,6 +173,9 @@ public final class ShardRegistry {
         }
         Map<String, byte[]> changes = new TreeMap<>();
         directory.shard(name).map(ShardRecords::retire).ifPresent(changes::putAll);
+        // from now on the restored store answers for the transactions of the previous one
+        if (core.journal().supports(FeatureLevel.V3))
+            directory.shard(name).ifPresent(previous -> changes.putAll(ShardRecords.settle(previous.storeId())));
         changes.putAll(ShardRecords.put(next));
         metadata.write(changes);
         applicants.remove(name);
@@ -206,6 +209,11 @@ public final class ShardRegistry {
                             : MetadataPublisher.UNCHANGED);
         } else if (request instanceof MetadataRequest.IsRetired asked) {
             reply.accept(MetadataRequest.reply(ShardRecords.isRetired(records, asked.storeId())));
+        } else if (request instanceof MetadataRequest.Settled settled) {
+            boolean isRecorded =
+                    core.journal().supports(FeatureLevel.V3) && ShardRecords.isRetired(records, settled.storeId());
+            if (isRecorded) metadata.write(ShardRecords.settle(settled.storeId()));
+            reply.accept(MetadataRequest.reply(isRecorded));
         } else {
             reply.accept(MetadataCopy.full(records).toResult());
         }

@@ -118,7 +118,7 @@ final class CrossShardResolver {
                     confirm);
     }
 
-    /** The parts of a removed coordinator wait for an administrator: after a forced removal they may be committed. */
+    /** The parts of a removed coordinator that has not settled may be committed, so they wait for an administrator. */
     private void queryCoordinators() {
         Map<String, List<UUID>> due = new LinkedHashMap<>();
         for (PreparedBranch branch : parts.inDoubt()) {
@@ -127,10 +127,12 @@ final class CrossShardResolver {
         }
         due.forEach((coordinator, ids) -> {
             if (!querying.add(coordinator)) return;
-            call(coordinator, new ByteWriter(64).putByte(QUERY), ids, aborted -> {
+            Consumer<List<UUID>> rollBack = aborted -> {
                 querying.remove(coordinator);
                 for (UUID id : aborted) parts.rollBack(new CrossShardId(id, coordinator));
-            });
+            };
+            if (directory.isRemovedAndSettled(coordinator)) apply(rollBack, ids);
+            else call(coordinator, new ByteWriter(64).putByte(QUERY), ids, rollBack);
         });
     }
 

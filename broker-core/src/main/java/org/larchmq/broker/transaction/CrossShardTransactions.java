@@ -165,6 +165,14 @@ public final class CrossShardTransactions {
                             + CrossShardParts.CLIENT_TIMEOUT_MILLIS + " ms for the decision");
             return;
         }
+        if (directory.isRetired()) {
+            refuse(
+                    client,
+                    requestId,
+                    ErrorCode.TRANSACTION_UNKNOWN,
+                    "the transaction is rolled back: shard '" + directory.self() + "' was removed; repeat it");
+            return;
+        }
         if (decisions.size() >= MAX_UNCONFIRMED) {
             refuse(
                     client,

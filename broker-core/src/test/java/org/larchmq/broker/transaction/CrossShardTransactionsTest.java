@@ -311,6 +311,55 @@ class CrossShardTransactionsTest {
         assertThat(b.depth()).isOne();
     }
 
+    @Test
+    void aParticipantThatMissedTheRemovalOfItsCoordinatorRollsBack() {
+        prepareFor(new Node("c"));
+        b.losePower();
+        removeC();
+        network.detach("c");
+        b.start();
+
+        assertResolved(0, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void afterAForcedRemovalOnlyTheCoordinatorCanRuleOutACommit(boolean hasDecided) {
+        Node c = new Node("c");
+        CrossShardId ofC = prepareFor(c);
+        b.losePower();
+        if (hasDecided) c.step(new Decide(ofC, null, SENDS_OF_B, c.client.work(1, List.of(), List.of())));
+        c.losePower();
+        main.broker.shard.sharding().registry().remove("c");
+        b.start();
+        network.advance(5_000);
+        assertThat(b.broker.shard.administrator().transactionsInDoubt()).hasSize(1);
+
+        c.start();
+        network.advance(5_000);
+        assertThat(b.broker.shard.administrator().transactionsInDoubt()).hasSize(hasDecided ? 1 : 0);
+    }
+
+    @Test
+    void aRemovedCoordinatorDecidesNothing() {
+        Node c = new Node("c");
+        CrossShardId ofC = prepareFor(c);
+        removeC();
+
+        Reply reply = c.step(new Decide(ofC, null, SENDS_OF_B, c.client.work(1, List.of(), List.of())));
+        assertThat(reply.code()).isEqualTo(ErrorCode.TRANSACTION_UNKNOWN);
+        b.client.disconnect();
+        assertResolved(0, 0);
+    }
+
+    private CrossShardId prepareFor(Node coordinator) {
+        main.queue();
+        CrossShardId own = new CrossShardId(id.uuid(), coordinator.name);
+        assertThat(coordinator.step(new Begin(own)).text()).isEmpty();
+        assertThat(b.step(new Prepare(own, b.oneSend())).text()).isEmpty();
+        return own;
+    }
+
     private void removeC() {
         var removal = main.broker
                 .shard
