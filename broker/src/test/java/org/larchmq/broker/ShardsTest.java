@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +81,28 @@ class ShardsTest {
 
         assertThat(get(removed.removed())).contains("shard 'c' was removed");
         cluster.stop("c");
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(180)
+    void anEmptyMainStartsWithASeedOfAnotherShardAndAwaitsReplacement(@TempDir Path data) throws Exception {
+        try (ShardedCluster own = ShardedCluster.start(data, "main", "b")) {
+            own.stop("main");
+            var settings =
+                    new ClusterSettings("test", true, List.of(own.leader("b").clusterAddress()), 0, 1, 8);
+            try (Broker main = own.startBroker(data.resolve("empty"), settings)) {
+                await(
+                        "main has met shard b",
+                        () -> get(main.inspection().shards()).get(0).awaitsReplacement());
+                var registry = main.inspection().sharding().orElseThrow().registry();
+                get(main.inspection().administrator().orElseThrow().submit(admin -> registry.replace("main", false)));
+
+                await(
+                        "b uses the new main",
+                        () -> reachableFrom(own.leader("b")).contains("main"));
+            }
+        }
     }
 
     @Test

@@ -88,6 +88,13 @@ public final class Question {
         return reply.kind() == ClusterReply.Kind.DONE ? reply.text() : ShardInfo.MAIN;
     }
 
+    /** Asks a broker for the cluster addresses of main in its metadata. Throws if it does not know them, or the question. */
+    public static List<String> brokersOfMain(String address, TlsFiles tls, List<String> members) throws IOException {
+        ClusterReply reply = ClusterReply.decode(ask(address, "main", tls, members));
+        if (reply.kind() != ClusterReply.Kind.DONE) throw new IOException(reply.text());
+        return List.of(reply.text().split(" "));
+    }
+
     private static Socket encrypted(Socket plain, InetSocketAddress to, MutualTls tls) throws IOException {
         var sockets = tls.context().getSocketFactory();
         SSLSocket socket = (SSLSocket) sockets.createSocket(plain, to.getHostString(), to.getPort(), true);

@@ -1,17 +1,12 @@
 package org.larchmq.cluster.member;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.disk.QuorumFile;
-import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.link.Refusal;
 import org.larchmq.store.io.Randomness;
-import org.larchmq.tls.TlsFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +15,6 @@ final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
     /** It is looked five times a second. */
     private static final int FIRST_WORD_LOOKS = 15, NEXT_WORD_LOOKS = 150;
-
-    private static final int MOST_QUESTIONS = 3;
 
     private final ClusterSettings cluster;
     private int looks;
@@ -48,9 +41,10 @@ final class Joining {
             }
             return directory.membership();
         }
+        boolean isEmptyMain = cluster.isMainShard() && !directory.hasLog();
         if (!cluster.bootstrap()
                 || isShardNameTaken
-                || isMadeAlready(self, settings, cluster.isMainShard() && !directory.hasLog())) {
+                || new BootstrapGuard(cluster, self.address(), settings.tls().files(), isEmptyMain).mustJoin()) {
             check(directory.hasLog(), settings.dataDirectory());
             return null;
         }
@@ -74,51 +68,6 @@ final class Joining {
                 cluster.shard());
     }
 
-    /** Keeps a first broker that has lost its disk, and is still started with --bootstrap, from making a second cluster. */
-    private boolean isMadeAlready(Card self, BrokerSettings settings, boolean anyShardCounts) {
-        for (String seed : cluster.seeds()) {
-            if (resolved(seed).equals(resolved(self.address()))) continue;
-            if (hasCluster(seed, settings.tls().files(), anyShardCounts)) {
-                LOG.warn(
-                        "LMQ508 --bootstrap is ignored: the seed {} already belongs to a cluster. Remedy: remove"
-                                + " the flag",
-                        seed);
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static InetSocketAddress resolved(String address) {
-        InetSocketAddress named = Addresses.parse(address);
-        return new InetSocketAddress(named.getHostString(), named.getPort());
-    }
-
-    /** Whether a seed belongs to a cluster. A seed that takes the connection may be starting, and is asked again. */
-    private boolean hasCluster(String seed, TlsFiles tls, boolean anyShardCounts) {
-        String why = "";
-        for (int asked = 0; asked < MOST_QUESTIONS; asked++) {
-            try {
-                return Question.status(seed, tls, cluster.reach().members()).joined()
-                        && (anyShardCounts
-                                || Question.shard(seed, tls, cluster.reach().members())
-                                        .equals(cluster.shard()));
-            } catch (Question.Unanswered e) {
-                why = e.getMessage();
-            } catch (IOException e) {
-                LOG.debug("The seed {} is not there", seed, e);
-                return false;
-            }
-        }
-        LOG.warn(
-                "LMQ575 Bootstrapping although the seed {} accepts connections and does not report its"
-                        + " status ({}). Remedy: if it belongs to a cluster, stop this broker before clients use"
-                        + " it, move its data directory aside and start it without --bootstrap",
-                seed,
-                why);
-        return false;
-    }
-
     private void check(boolean hasLog, Path directory) {
         if (cluster.seeds().isEmpty() && !cluster.group().findsOthers()) {
             throw new CannotJoin("the data directory " + directory
@@ -138,12 +87,15 @@ final class Joining {
         if (looks++ % NEXT_WORD_LOOKS != FIRST_WORD_LOOKS) return;
         LOG.warn(
                 "LMQ507 No broker of {}cluster '{}' answers at {}, or none has its log yet: this one waits for it, and joins then."
-                        + " If it never comes, check --seed, and whether the first broker was started with --bootstrap",
+                        + " If it never comes, check --seed, and whether the first broker was started with --bootstrap."
+                        + " If all disks of its shard are lost, {}",
                 cluster.isMainShard() ? "" : "shard '" + cluster.shard() + "' of ",
                 cluster.name(),
-                cluster.seeds().isEmpty()
-                        ? "the addresses from cluster.discovery"
-                        : String.join(", ", cluster.seeds()));
+                cluster.seeds().isEmpty() ? "the addresses from cluster.discovery" : String.join(", ", cluster.seeds()),
+                cluster.isMainShard()
+                        ? "start it with --bootstrap, on a backup if there is one; if the cluster has other shards, then run"
+                                + " 'larchmq shard replace main'"
+                        : "restore a backup or remove the shard");
     }
 
     /**

@@ -3,6 +3,11 @@ package org.larchmq.cluster.member;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.sharding.BrokerEndpoints;
+import org.larchmq.broker.sharding.ShardInfo;
+import org.larchmq.broker.sharding.ShardRecords;
+import org.larchmq.broker.state.MetadataRecords;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Peers;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -45,7 +50,7 @@ final class Operator {
         this.handOver = handOver;
     }
 
-    String answer(String question, ReplicaView view) {
+    String answer(String question, ReplicaView view, @Nullable MetadataRecords metadata) {
         String[] words = question.strip().split(" ");
         ReplicaId first = words.length > 1 ? id(words[1]) : null;
         ReplicaId second = words.length > 2 ? id(words[2]) : null;
@@ -54,6 +59,7 @@ final class Operator {
         return switch (words[0]) {
             case "status" -> StatusCodec.encode(StatusCollector.collect(cluster, view, health));
             case "shard" -> ClusterReply.done(cluster.shard()).encode();
+            case "main" -> brokersOfMain(metadata).encode();
             case "drain" -> drain(view, words.length == 1).encode();
             case "move" -> leading(view).orElseGet(() -> move(view, first)).encode();
             case "upgrade" -> leading(view).orElseGet(() -> upgrade(view)).encode();
@@ -64,6 +70,18 @@ final class Operator {
                                 + "'. Remedy: use the command line of the same version as the broker")
                         .encode();
         };
+    }
+
+    private static ClusterReply brokersOfMain(@Nullable MetadataRecords metadata) {
+        List<ShardInfo> shards = metadata == null ? List.of() : ShardRecords.shards(metadata);
+        List<String> addresses = shards.stream()
+                .filter(shard -> shard.name().equals(ShardInfo.MAIN))
+                .flatMap(shard -> shard.brokers().stream())
+                .map(BrokerEndpoints::clusterAddress)
+                .toList();
+        return addresses.isEmpty()
+                ? ClusterReply.again("this broker has no metadata yet")
+                : ClusterReply.done(String.join(" ", addresses));
     }
 
     private static ReplicaId id(String text) {

@@ -433,7 +433,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
 
     @Override
     public String answer(String question) {
-        return operator.answer(question, new ReplicaView(life, standing(), self));
+        return operator.answer(question, new ReplicaView(life, standing(), self), metadata);
     }
 
     // ---- the end

@@ -61,6 +61,7 @@ class SecondClusterTest {
                 answer.putInt(0).putByte(ANSWER_FRAME).putString("cluster=shop\tjoined=true");
                 answer.patchInt(0, answer.size() - Integer.BYTES);
                 asking.getOutputStream().write(answer.array(), 0, answer.size());
+                seed.accept().close(); // it does not name its shard
                 log.await("LMQ508");
             }
         }
