@@ -2,6 +2,9 @@ package org.larchmq.message;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads big-endian numbers, strings and bytes up to a limit. Every read is checked against the limit before anything is
@@ -129,5 +132,12 @@ public final class ByteReader {
         int at = position;
         position += length;
         return at;
+    }
+
+    /** Reads what {@link ByteWriter#putList} has written. Each item has at least one byte. */
+    public <T> List<T> getList(Function<ByteReader, T> decoder) {
+        List<T> items = new ArrayList<>();
+        for (int left = getSize(); left > 0; left--) items.add(decoder.apply(this));
+        return List.copyOf(items);
     }
 }

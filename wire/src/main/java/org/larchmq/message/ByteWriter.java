@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.BiConsumer;
 
 /**
  * Collects the bytes of messages, frames and entries in a growing array, big-endian. Reusable: {@link #clear} keeps the
@@ -171,5 +173,12 @@ public final class ByteWriter {
         long wanted = Math.max((long) bytes.length * 2, (long) size + more);
         if ((long) size + more > LARGEST) throw new IllegalArgumentException("one buffer cannot hold more than 2 GiB");
         bytes = Arrays.copyOf(bytes, (int) Math.min(wanted, LARGEST));
+    }
+
+    /** Writes a count of 4 bytes, then the items. */
+    public <T> ByteWriter putList(Collection<T> items, BiConsumer<T, ByteWriter> encoder) {
+        putInt(items.size());
+        for (T item : items) encoder.accept(item, this);
+        return this;
     }
 }

@@ -1,6 +1,5 @@
 package org.larchmq.routing;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -16,14 +15,11 @@ public final class ListCodec {
     private ListCodec() {}
 
     public static <T> void write(ByteWriter out, Collection<T> items, BiConsumer<T, ByteWriter> encoder) {
-        out.putInt(items.size());
-        for (T item : items) encoder.accept(item, out);
+        out.putList(items, encoder);
     }
 
     public static <T> List<T> read(ByteReader in, Function<ByteReader, T> decoder) {
-        List<T> items = new ArrayList<>();
-        for (int left = in.getSize(); left > 0; left--) items.add(decoder.apply(in));
-        return List.copyOf(items);
+        return in.getList(decoder);
     }
 
     public static void writeNames(ByteWriter out, Collection<String> names) {

@@ -14,6 +14,7 @@ public sealed interface Entry
         permits MessageEntry,
                 ForwardEntry,
                 PlacementEntry,
+                MoveEntry,
                 SettlementEntry,
                 TransactionEntry,
                 BranchEntry,

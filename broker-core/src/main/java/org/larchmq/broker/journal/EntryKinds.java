@@ -24,6 +24,7 @@ public final class EntryKinds {
                         MessageEntry.KINDS,
                         ForwardEntry.KINDS,
                         PlacementEntry.KINDS,
+                        MoveEntry.KINDS,
                         SettlementEntry.KINDS,
                         TransactionEntry.KINDS,
                         BranchEntry.KINDS,

@@ -86,6 +86,12 @@ public final class DeduplicationWindows implements StatePart {
         return window == null ? 0 : window.size();
     }
 
+    /** The number that a window's next id gets. */
+    public long nextNumber(int destinationId) {
+        FingerprintRing window = windows.get(destinationId);
+        return window == null ? 0 : window.next();
+    }
+
     public int windowCount() {
         return windows.size();
     }

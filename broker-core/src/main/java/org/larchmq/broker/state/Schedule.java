@@ -209,10 +209,15 @@ public final class Schedule implements StatePart {
 
     void apply(long physicalOffset, DelayCancelled entry) {
         for (DelayCancelled.Cancelled gone : entry.messages()) {
-            DelayedMessage message = delayed.find(gone.producerId(), gone.sequence(), gone.physicalOffset());
-            if (message != null) takeOut(message);
+            takeOut(gone);
             cancelled.add(physicalOffset, gone.producerId(), gone.sequence());
         }
+    }
+
+    /** Removes a message without recording an outcome. */
+    void takeOut(DelayCancelled.Cancelled gone) {
+        DelayedMessage message = delayed.find(gone.producerId(), gone.sequence(), gone.physicalOffset());
+        if (message != null) takeOut(message);
     }
 
     /** Removes the messages that the entry at this offset publishes. */

@@ -16,6 +16,7 @@ import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.MessageEntry;
+import org.larchmq.broker.journal.MoveEntry;
 import org.larchmq.broker.journal.OutcomeEntry;
 import org.larchmq.broker.journal.PlacementEntry;
 import org.larchmq.broker.journal.PositionEntry;
@@ -63,6 +64,7 @@ public final class ShardState implements StateMachine {
     private final Forwards forwards;
     private final Retentions retentions;
     private final QueuePositions positions;
+    private final ShardMoves moves;
     private final Decisions decisions;
     private final MemoryMessages inMemory;
     private final RunTimeSettings settings = new RunTimeSettings();
@@ -95,6 +97,7 @@ public final class ShardState implements StateMachine {
         this.decisions = new Decisions(openTransactions, branches, publisher, cursors, duplicates);
         this.retentions = new Retentions(directory, topology, queues, large);
         this.positions = new QueuePositions(directory, queues, cursors);
+        this.moves = new ShardMoves(directory, cursors, schedule, windows);
         this.inMemory = new MemoryMessages(queues, duplicates);
         this.parts = List.of(
                 epochs,
@@ -115,7 +118,8 @@ public final class ShardState implements StateMachine {
                 large,
                 outcomes,
                 windows,
-                positions);
+                positions,
+                moves);
     }
 
     // ---- changes
@@ -140,7 +144,9 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof OutcomeEntry outcome) outcomes.apply(physicalOffset, outcome);
         else if (entry instanceof DeduplicationEntry deduplication) windows.apply(physicalOffset, deduplication);
         else if (entry instanceof RetentionEntry retention) apply(retention);
+        else if (entry instanceof MoveEntry move) moves.apply(physicalOffset, move);
         else throw noRule(entry);
+        moves.follow(entry);
     }
 
     @Override
@@ -163,6 +169,7 @@ public final class ShardState implements StateMachine {
         if (change instanceof TopologyEntry.DestinationDeleted deleted) {
             windows.remove(deleted.destinationId());
             positions.remove(deleted.destinationId());
+            moves.destinationDeleted(deleted.destinationId());
         }
     }
 
@@ -261,7 +268,7 @@ public final class ShardState implements StateMachine {
 
     /** From where on the log has to be kept for what cannot be moved to its end: what is coming in or going out. */
     public long oldestImmovable() {
-        return pins.oldest();
+        return moves.oldestNeeded(pins.oldest());
     }
 
     /** A number that grows when a part of the log may have become unneeded without an entry that says so. */
@@ -297,6 +304,10 @@ public final class ShardState implements StateMachine {
 
     public QueuePositions positions() {
         return positions;
+    }
+
+    public ShardMoves moves() {
+        return moves;
     }
 
     public ReleasedPartitions released() {

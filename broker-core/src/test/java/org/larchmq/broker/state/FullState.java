@@ -15,6 +15,7 @@ import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.MoveEntry;
 import org.larchmq.broker.journal.PlacementEntry;
 import org.larchmq.broker.journal.PositionEntry;
 import org.larchmq.broker.journal.RetentionEntry;
@@ -71,6 +72,16 @@ final class FullState {
         shard.apply(new MessageStored().set(topicId, 0, 0, false, null, message));
         shard.apply(new PositionEntry.QueuesAssigned(topicId, 0, 4, 0, List.of(), ByteBuffer.allocate(1)));
         shard.apply(new ForwardEntry.DeadLettersPublished(orders.id(), 4, 1));
+        shard.apply(new MoveEntry.IdsMerged(orders.id(), List.of(new Fingerprint(3, 4))));
+        shard.apply(new MoveEntry.BatchRemoved(
+                5,
+                new AckList(),
+                List.of(),
+                List.of(orders.id()),
+                Long.MAX_VALUE,
+                List.of(new MoveEntry.EncodedParcel("b", ByteBuffer.allocate(1)))));
+        shard.apply(new MoveEntry.MessageArriving(
+                new MoveEntry.ParcelIndex("1/b", 64, 2), orders.id(), 3, 1, 2, true, List.of()));
         return shard;
     }
 
