@@ -78,6 +78,11 @@ public record PlacementRule(
         return finish(newVersion, intent == Intent.CREATE, from);
     }
 
+    /** Starts a change again before its switch, which lifts its seal. */
+    public PlacementRule restart(SlotTable target, Intent newIntent, long newVersion) {
+        return cancel(newVersion).prepare(pattern, target, newIntent, newVersion);
+    }
+
     private PlacementRule finish(long newVersion, boolean isUnset, SlotTable table) {
         return new PlacementRule(
                 pattern, newVersion, fence, isUnset ? Phase.UNSET : Phase.STABLE, intent, table, table, former);

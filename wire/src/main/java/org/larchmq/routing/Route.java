@@ -46,6 +46,11 @@ public final class Route {
         return rule.phase() == PlacementRule.Phase.SEALING && !owner.equals(ownerIn(rule.to(), slot)) ? null : owner;
     }
 
+    /** Returns the owners of a slot before and after the current change. Without one, they are the same. */
+    public Move ownersOf(int slot) {
+        return new Move(ownerIn(rule.from(), slot), ownerIn(rule.to(), slot));
+    }
+
     /** The shards that own slots now, sealed slots included. Never empty. */
     public List<String> owners() {
         return ownersIn(current());

@@ -134,6 +134,11 @@ public final class Feed {
         return Stream.concat(consumers.stream(), leaving.stream());
     }
 
+    /** The messages that its consumers have prefetched or received, and not acknowledged. */
+    public long unacknowledged() {
+        return holders().mapToLong(consumer -> consumer.held().size()).sum();
+    }
+
     /** Number of open consumers. */
     public int consumers() {
         return consumers.size();

@@ -42,6 +42,7 @@ public final class Ownership {
     private final DecodedRecords<SubscriptionDefinition> definitions =
             new DecodedRecords<>(SubscriptionDefinition::decode);
     private final DecodedRecords<String> localQueues = new DecodedRecords<>(ByteReader::getShortString);
+    private final DecodedRecords<MoveOrder> moves = new DecodedRecords<>(MoveOrder::decode);
     private final List<Runnable> routeListeners = new ArrayList<>();
     private final List<Consumer<SubscriptionName>> definitionListeners = new ArrayList<>();
     private final GroupId groupId = new GroupId();
@@ -100,6 +101,16 @@ public final class Ownership {
 
     public List<SubscriptionDefinition> definitions() {
         return definitions.values();
+    }
+
+    public @Nullable MoveOrder move() {
+        return moves.get(PlacementUpdate.MOVE);
+    }
+
+    /** Whether the change of a rule takes its ordered messages along, so that the new owners hold nothing back. */
+    public boolean movesMessages(PlacementRule rule) {
+        MoveOrder order = move();
+        return order != null && order.changes().contains(rule.pattern());
     }
 
     /** The version that the next {@link #update} gets. */
@@ -231,6 +242,7 @@ public final class Ownership {
 
     private Routes readRoutes() {
         rules.update(records(PlacementUpdate.RULES));
+        moves.update(records(PlacementUpdate.MOVE));
         localQueues.update(records(PlacementUpdate.LOCAL_QUEUES));
         Set<String> local = new HashSet<>(localQueues.values());
         local.addAll(policy.deadLetterQueues());

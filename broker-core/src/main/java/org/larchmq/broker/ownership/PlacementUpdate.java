@@ -21,6 +21,7 @@ public final class PlacementUpdate {
     static final String RULES = ROOT + "rule/";
     static final String SUBSCRIPTIONS = ROOT + "subscription/";
     static final String LOCAL_QUEUES = ROOT + "local/";
+    static final String MOVE = ROOT + "move";
     /** Outside the root, because queue ids outlive the removal of the last other shard. */
     static final String QUEUES = "queues/";
 
@@ -37,6 +38,10 @@ public final class PlacementUpdate {
 
     public PlacementUpdate put(SubscriptionDefinition definition) {
         return put(SUBSCRIPTIONS + definition.name().key(), definition::encode);
+    }
+
+    public PlacementUpdate put(MoveOrder order) {
+        return put(MOVE, order::encode);
     }
 
     public PlacementUpdate put(QueueMap map) {
@@ -71,6 +76,10 @@ public final class PlacementUpdate {
 
     PlacementUpdate remove(QueueMap map) {
         return remove(QUEUES + map.topic());
+    }
+
+    public PlacementUpdate removeMove() {
+        return remove(MOVE);
     }
 
     private PlacementUpdate remove(String key) {

@@ -37,7 +37,11 @@ public record ShardQuery(Kind kind, String subject, List<PlacementRule> proposed
         /** Does a durable subscription correspond to its definition? */
         SUBSCRIPTION_STATE,
         /** On which topic does a shared non-durable subscription have consumers? */
-        SHARED_TOPIC
+        SHARED_TOPIC,
+        /** Has the shard moved what must precede the next phase of a rule; without a subject, all that it has to move? */
+        MOVED,
+        /** Which messages could a move of a pattern concern? */
+        MOVABLE
     }
 
     public ShardQuery(Kind kind, String subject) {

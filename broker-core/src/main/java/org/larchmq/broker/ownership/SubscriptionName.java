@@ -18,6 +18,11 @@ public record SubscriptionName(String owner, String name) {
                 subscription.terms().owner(), subscription.terms().name());
     }
 
+    /** Tells a {@link #key} from a destination's name. */
+    public static boolean isKey(String text) {
+        return text.indexOf('\n') >= 0;
+    }
+
     /** The inverse of {@link #key}. */
     public static SubscriptionName ofKey(String key) {
         int separator = key.indexOf('\n');

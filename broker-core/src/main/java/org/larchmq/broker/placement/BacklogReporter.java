@@ -24,7 +24,7 @@ import org.larchmq.routing.Routes;
 /** The old owner's side of a release: tracks a {@link SealedBacklog} per change, and tells other shards what is left. */
 @NullMarked
 final class BacklogReporter {
-    private static final String DECIDED =
+    static final String DECIDED =
             "the open transactions and transactional messages for it are decided (see 'larchmq transactions list')";
 
     private final ShardState state;
@@ -41,15 +41,14 @@ final class BacklogReporter {
     }
 
     void routesChanged() {
-        List<PlacementRule> sealed = ownership.routes().rules().stream()
-                .filter(BacklogReporter::isSealed)
-                .toList();
+        List<PlacementRule> sealed =
+                ownership.routes().rules().stream().filter(this::isSealed).toList();
         backlogs.keySet().retainAll(sealed.stream().map(Seal::of).collect(Collectors.toSet()));
         sealed.forEach(this::backlogOf);
     }
 
-    private static boolean isSealed(PlacementRule rule) {
-        return rule.phase() == Phase.SEALING || rule.phase() == Phase.RELEASING;
+    private boolean isSealed(PlacementRule rule) {
+        return (rule.phase() == Phase.SEALING || rule.phase() == Phase.RELEASING) && !ownership.movesMessages(rule);
     }
 
     private SealedBacklog backlogOf(PlacementRule rule) {
@@ -71,7 +70,7 @@ final class BacklogReporter {
             reply.accept(report(snapshot(routes.with(query.proposed()), query.proposed())));
         else
             reply.accept(routes.rule(query.subject())
-                    .filter(BacklogReporter::isSealed)
+                    .filter(this::isSealed)
                     .map(rule -> report(backlogOf(rule)))
                     .orElse(ShardReport.CLEAR));
     }

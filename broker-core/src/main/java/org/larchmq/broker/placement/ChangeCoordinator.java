@@ -47,6 +47,8 @@ final class ChangeCoordinator {
 
     /** Each version is pushed to all clients, so rules that are ready at about the same time advance together. */
     private static final long BATCH_MILLIS = 50;
+    /** A move that cannot finish under its seal lets the senders go on, and tries again. */
+    private static final long MAX_MOVE_SEAL_MILLIS = 5_000;
 
     private final CommitCycle cycle;
     private final Ownership ownership;
@@ -72,9 +74,19 @@ final class ChangeCoordinator {
         List<PlacementRule> changing =
                 routes.rules().stream().filter(PlacementRule::isChanging).toList();
         running.retainAll(Set.copyOf(changing));
-        for (PlacementRule rule : changing) if (running.add(rule)) poll(rule, 0);
+        for (PlacementRule rule : changing) {
+            if (!running.add(rule)) continue;
+            poll(rule, 0);
+            if (rule.phase() == Phase.SEALING && ownership.movesMessages(rule))
+                cycle.runLater(MAX_MOVE_SEAL_MILLIS, () -> unseal(rule));
+        }
         if (routes.isSharded())
             cycle.later(() -> Retries.attempt(ownership.update().rememberLocalQueues(routes.localQueues())::write));
+    }
+
+    private void unseal(PlacementRule rule) {
+        if (running.contains(rule))
+            Retries.attempt(() -> write(List.of(rule.restart(rule.to(), rule.intent(), ownership.nextVersion()))));
     }
 
     private void poll(PlacementRule rule, long delayMillis) {
@@ -92,13 +104,16 @@ final class ChangeCoordinator {
         List<String> givers = rule.route().givers();
         List<String> takers = rule.route().takers();
         ShardQuery prepared = new ShardQuery(ShardQuery.Kind.PREPARED, rule.pattern());
+        Consumer<ShardReport> thenMoved = ownership.movesMessages(rule)
+                ? ifClear(givers, new ShardQuery(ShardQuery.Kind.MOVED, rule.pattern()), then)
+                : then;
         switch (rule.phase()) {
             case PREPARING ->
                 queries.ask(
                         takers,
                         prepared,
-                        ifClear(givers, new ShardQuery(ShardQuery.Kind.CONFIRMED, rule.pattern()), then));
-            case SEALING -> queries.ask(givers, new ShardQuery(ShardQuery.Kind.APPLIED, ""), then);
+                        ifClear(givers, new ShardQuery(ShardQuery.Kind.CONFIRMED, rule.pattern()), thenMoved));
+            case SEALING -> queries.ask(givers, new ShardQuery(ShardQuery.Kind.APPLIED, ""), thenMoved);
             // the new owners copy again, for destinations that were created just before the seal
             case RELEASING ->
                 queries.ask(
@@ -155,13 +170,18 @@ final class ChangeCoordinator {
                 queueMaps.changedBy(ownership.routes().with(rules)),
                 map -> "the topic '" + map.topic() + "' grows to " + map.size() + " RocketMQ read queues; a"
                         + " consumer that stores its own offsets must read the new ones from their beginning, and a"
-                        + " group that is created or reset later reads old and new queues side by side, out of order");
+                        + " group that is created or reset later reads old and new queues side by side, out of order,"
+                        + " unless the change is made with --move");
     }
 
     /** Writes rules, together with the definitions of the durable subscriptions that thereby leave main or return to it. */
     void write(List<PlacementRule> rules) {
+        write(rules, ownership.update());
+    }
+
+    /** Like {@link #write(List)}, in one version with other changes. */
+    void write(List<PlacementRule> rules, PlacementUpdate update) {
         Routes next = ownership.routes().with(rules);
-        PlacementUpdate update = ownership.update();
         rules.forEach(update::put);
         queueMaps.changedBy(next).forEach(update::put);
         for (Subscription subscription : subscriptions.durable()) {

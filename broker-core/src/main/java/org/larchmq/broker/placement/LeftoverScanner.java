@@ -49,6 +49,11 @@ final class LeftoverScanner {
 
     /** Answers {@link ShardQuery.Kind#LEFTOVERS}. The report has an item if any destination is affected, even an empty one. */
     void answer(ShardQuery query, Consumer<ShardReport> reply) {
+        if (!state.moves().outbox().isEmpty()) {
+            reply.accept(ShardReport.ofObstacles(
+                    List.of("a batch of a move is on its way to another shard, which must be running")));
+            return;
+        }
         if (query.subject().equals(ownership.self())) {
             reply.accept(ShardReport.ofObstacles(everything()));
             return;
@@ -78,6 +83,13 @@ final class LeftoverScanner {
             found.addAll(pendingRetries(lost));
             reply.accept(ShardReport.ofObstacles(List.copyOf(found)).withItems(sample));
         });
+    }
+
+    /** Answers {@link ShardQuery.Kind#MOVABLE}. */
+    void listMovable(ShardQuery query, Consumer<ShardReport> reply) {
+        reply.accept(ShardReport.ofObstacles(contents(state.destinations().stream()
+                .filter(each -> MoveTargets.mayHold(ownership.routes(), query.subject(), each))
+                .toList())));
     }
 
     /** A retry needs its original subscription on this shard, for its rules and for a redrive. */

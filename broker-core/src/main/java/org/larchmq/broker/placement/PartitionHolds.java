@@ -77,6 +77,7 @@ final class PartitionHolds {
         Set<Seal> running = new HashSet<>();
         for (PlacementRule rule : ownership.routes().rules()) {
             if (rule.phase() != Phase.RELEASING || !rule.route().takers().contains(ownership.self())) continue;
+            if (ownership.movesMessages(rule)) continue;
             running.add(Seal.of(rule));
             IncomingChange change = new IncomingChange(rule);
             if (changes.putIfAbsent(Seal.of(rule), change) == null)

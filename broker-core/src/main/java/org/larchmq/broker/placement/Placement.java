@@ -11,6 +11,7 @@ import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.sharding.ShardService;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.subscription.SubscriptionCoordinator;
 import org.larchmq.broker.subscription.TopologyReconciler;
@@ -27,6 +28,8 @@ public final class Placement {
     private final ChangeCoordinator coordinator;
     private final RoutePublisher publisher;
     private final StrandedDataRecovery stranded;
+    private final MessageMover mover;
+    private final MoveCoordinator moves;
     private final PlacementAdmin admin;
     private final QueueMapWriter queueMaps;
     private final QueueMapReconciler partitions;
@@ -53,7 +56,15 @@ public final class Placement {
         this.holds = new PartitionHolds(core, ownership, policy, queries, dispatcher.pauses());
         this.publisher = new RoutePublisher(
                 sessions, ownership, core.clock(), new QueueDiscovery(core, ownership, rooms.positions()));
-        this.admin = new PlacementAdmin(core.cycle(), sharding, topology, queries, coordinator, publisher, holds);
+        this.mover = new MessageMover(rooms, sharding, dispatcher);
+        this.moves = new MoveCoordinator(core, sharding, ownership, queries, coordinator);
+        this.admin = new PlacementAdmin(rooms, sharding, queries, coordinator, moves, publisher, holds);
+        MoveReceiver receiver = new MoveReceiver(rooms);
+        sharding.calls().serve(ShardService.MOVES, (from, request, reply) -> reply.accept(receiver.receive(request)));
+        sharding.metadata().onApplied(this::resumeMove);
+        ownership.onRoutesChanged(this::resumeMove);
+        queries.serve(ShardQuery.Kind.MOVED, mover::answer);
+        queries.serve(ShardQuery.Kind.MOVABLE, leftovers::listMovable);
 
         OwnerPreparation preparation = new OwnerPreparation(core.state(), topology, reconciler, queries);
         queries.serve(ShardQuery.Kind.PREPARED, preparation::prepare);
@@ -64,7 +75,7 @@ public final class Placement {
         ownership.onRoutesChanged(this::routesChanged);
         ownership.onDefinitionChanged(publisher::definitionChanged);
         ownership.onPublished(publisher::publish);
-        dispatcher.pauses().holdAlso(holds::isHeld);
+        dispatcher.pauses().holdAlso(subscription -> holds.isHeld(subscription) || mover.isHeld(subscription));
         holds.routesChanged(); // a session may open before begin()
     }
 
@@ -72,11 +83,17 @@ public final class Placement {
     public void begin() {
         queueMaps.updateAll();
         partitions.reconcileAll();
+        resumeMove();
         if (!ownership.isSharded()) return;
         stranded.check();
         reconciler.reconcileAll();
         routesChanged();
         subscriptions.begin();
+    }
+
+    private void resumeMove() {
+        mover.resume();
+        moves.resume();
     }
 
     private void routesChanged() {

@@ -2,14 +2,16 @@ package org.larchmq.broker.placement;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.door.Rooms;
+import org.larchmq.broker.ownership.MoveOrder;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.Retries;
 import org.larchmq.broker.ownership.ShardQueries;
@@ -18,13 +20,13 @@ import org.larchmq.broker.ownership.ShardReport;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.topology.TopicSubscriptions;
-import org.larchmq.broker.topology.Topology;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.routing.FormerOwners;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
+import org.larchmq.routing.RulePatterns;
 import org.larchmq.routing.SlotTable;
 import org.larchmq.routing.Slots;
 
@@ -44,21 +46,23 @@ public final class PlacementAdmin {
     private final TopicSubscriptions subscriptions;
     private final ShardQueries queries;
     private final ChangeCoordinator coordinator;
+    private final MoveCoordinator moves;
     private final RoutePublisher publisher;
     private final PartitionHolds holds;
 
     PlacementAdmin(
-            CommitCycle cycle,
+            Rooms rooms,
             Sharding sharding,
-            Topology topology,
             ShardQueries queries,
             ChangeCoordinator coordinator,
+            MoveCoordinator moves,
             RoutePublisher publisher,
             PartitionHolds holds) {
-        this.cycle = cycle;
+        this.cycle = rooms.shard().cycle();
+        this.moves = moves;
         this.sharding = sharding;
-        this.ownership = topology.ownership();
-        this.subscriptions = topology.subscriptions();
+        this.ownership = rooms.topology().ownership();
+        this.subscriptions = rooms.topology().subscriptions();
         this.queries = queries;
         this.coordinator = coordinator;
         this.publisher = publisher;
@@ -90,31 +94,80 @@ public final class PlacementAdmin {
     /** Places a pattern. {@code by} may be null for one shard, or to keep the rule's own; {@code force} cuts off older clients. */
     public CompletableFuture<PlacementResult> set(
             String pattern, List<String> shards, SlotTable.@Nullable By by, boolean force, boolean dryRun) {
+        return set(pattern, shards, by, force, OptionalInt.empty(), dryRun);
+    }
+
+    /** With a {@code moveRate}, the stored messages move too: so many per second and shard, or with 0 as fast as possible. */
+    public CompletableFuture<PlacementResult> set(
+            String pattern,
+            List<String> shards,
+            SlotTable.@Nullable By by,
+            boolean force,
+            OptionalInt moveRate,
+            boolean dryRun) {
         return execute(dryRun, command -> {
             List<PlacementRule> rules = planner().set(pattern, shards, by);
             command.describe(
                     "'" + pattern + "'",
                     "placed on "
                             + ownership.routes().with(rules).ruleFor(pattern).to());
-            command.start(rules, force, rule -> rule.pattern().equals(pattern));
+            command.start(pattern, rules, force, moveRate);
         });
     }
 
     /** Removes a rule, which moves its destinations to where the enclosing rule places them. */
     public CompletableFuture<PlacementResult> unset(String pattern, boolean force, boolean dryRun) {
+        return unset(pattern, force, OptionalInt.empty(), dryRun);
+    }
+
+    /** Removes a rule; {@code moveRate} is as for {@code set}. */
+    public CompletableFuture<PlacementResult> unset(
+            String pattern, boolean force, OptionalInt moveRate, boolean dryRun) {
         return execute(dryRun, command -> {
             command.describe("The rule '" + pattern + "'", "removed");
-            command.start(
-                    planner().unset(pattern), force, rule -> rule.pattern().equals(pattern));
+            command.start(pattern, planner().unset(pattern), force, moveRate);
         });
     }
 
     /** Takes all slots from a shard. */
     public CompletableFuture<PlacementResult> drain(String shard, boolean force, boolean dryRun) {
+        return drain(shard, force, OptionalInt.empty(), dryRun);
+    }
+
+    /** Takes all slots from a shard; {@code moveRate} is as for {@code set}. */
+    public CompletableFuture<PlacementResult> drain(String shard, boolean force, OptionalInt moveRate, boolean dryRun) {
         return execute(dryRun, command -> {
             command.describe("Shard '" + shard + "'", "drained");
-            command.start(
-                    planner().drain(shard), force, rule -> rule.from().shards().contains(shard));
+            command.drained = shard;
+            command.start(RulePatterns.ALL, planner().drain(shard), force, moveRate);
+        });
+    }
+
+    /** Says what the cluster's move is doing. The result is done if there is none. */
+    public CompletableFuture<PlacementResult> moveProgress() {
+        MoveOrder order = ownership.move();
+        if (order == null)
+            return CompletableFuture.completedFuture(new PlacementResult("No messages are moving.", true, List.of()));
+        CompletableFuture<PlacementResult> result = new CompletableFuture<>();
+        moves.check(
+                order,
+                report -> result.complete(new PlacementResult(
+                        "The messages of " + order.subject() + " are moving.", false, report.obstacles())));
+        return result;
+    }
+
+    /** Leaves the remaining messages where they are. The changes of the rules go on without them. */
+    public CompletableFuture<PlacementResult> stopMove(boolean dryRun) {
+        return execute(dryRun, command -> {
+            MoveOrder order = ownership.move();
+            if (order == null) throw ChangePlanner.refusal("no messages are moving; see 'larchmq placement list'");
+            command.describe("The move of " + order.subject(), "stopped");
+            order.changing(ownership.routes()).stream()
+                    .filter(PlacementRule::awaitsSwitch)
+                    .forEach(rule -> command.details.add(
+                            "'" + rule.pattern() + "': the messages that stay may overtake those that have moved"));
+            if (!dryRun) moves.stop(order);
+            command.finish();
         });
     }
 
@@ -122,6 +175,7 @@ public final class PlacementAdmin {
     public CompletableFuture<PlacementResult> cancel(String pattern, boolean dryRun) {
         return execute(dryRun, command -> {
             command.describe("The change of '" + pattern + "'", "cancelled");
+            moves.requireNone();
             command.writeAndFinish(List.of(planner().cancel(pattern)));
         });
     }
@@ -139,6 +193,7 @@ public final class PlacementAdmin {
     public CompletableFuture<PlacementResult> prune(String pattern, boolean dryRun) {
         return execute(dryRun, command -> {
             command.describe("'" + pattern + "'", "pruned");
+            moves.requireNone();
             List<PlacementRule> rules = planner().prunable(pattern);
             List<String> shards = rules.stream()
                     .flatMap(rule -> rule.former().shards().stream())
@@ -172,6 +227,7 @@ public final class PlacementAdmin {
         if (shard.equals(Routes.MAIN))
             throw ChangePlanner.refusal("shard 'main' holds the metadata; it can be drained, but not removed");
         planner().requireShard(shard);
+        moves.requireNone();
         List<String> owned = planner().ownedBy(shard).stream()
                 .map(rule -> "'" + rule.pattern() + "'")
                 .toList();
@@ -272,6 +328,8 @@ public final class PlacementAdmin {
         final boolean dryRun;
         String subject = "";
         String outcome = "";
+        /** The shard that the command drains, or empty. */
+        String drained = "";
 
         Command(boolean dryRun) {
             this.dryRun = dryRun;
@@ -282,7 +340,8 @@ public final class PlacementAdmin {
             outcome = newOutcome;
         }
 
-        void start(List<PlacementRule> rules, boolean force, Predicate<PlacementRule> isAwaited) {
+        void start(String pattern, List<PlacementRule> rules, boolean force, OptionalInt moveRate) {
+            if (!rules.isEmpty()) moves.requireNone();
             planner()
                     .checkWildcards(
                             rules,
@@ -296,6 +355,10 @@ public final class PlacementAdmin {
                                 + String.join("; ", cutOff));
             rules.forEach(rule -> details.addAll(describeMoves(rule)));
             details.addAll(cutOff);
+            if (moveRate.isPresent()) {
+                startMove(rules, moves.plan(pattern, drained, rules, moveRate.getAsInt()));
+                return;
+            }
             details.addAll(coordinator.describeNewQueues(rules));
             if (dryRun) {
                 forecast(rules);
@@ -305,9 +368,35 @@ public final class PlacementAdmin {
             awaitStable(
                     ownership.routes().rules().stream()
                             .filter(PlacementRule::isChanging)
-                            .filter(isAwaited)
+                            .filter(rule -> drained.isEmpty()
+                                    ? rule.pattern().equals(pattern)
+                                    : rule.from().shards().contains(drained))
                             .toList(),
                     WAIT_MILLIS);
+        }
+
+        private void startMove(List<PlacementRule> rules, MoveOrder order) {
+            details.addAll(moves.warnings(order, rules));
+            if (dryRun) {
+                ask(order.sources(), new ShardQuery(ShardQuery.Kind.MOVABLE, order.pattern()), report -> {
+                    details.addAll(report.obstacles());
+                    finish();
+                });
+                return;
+            }
+            coordinator.write(rules, ownership.update().put(order));
+            sharding.calls().whenDurable(() -> complete(" is being ", false));
+        }
+
+        private void finishDrain() {
+            ask(List.of(drained), new ShardQuery(ShardQuery.Kind.LEFTOVERS, drained), report -> {
+                if (report.isComplete() && !report.isClear()) {
+                    outcome = "without slots, but not empty";
+                    details.addAll(report.obstacles());
+                    details.add("'larchmq shard drain " + drained + " --move' moves the stored messages");
+                }
+                finish();
+            });
         }
 
         private void forecast(List<PlacementRule> rules) {
@@ -330,7 +419,8 @@ public final class PlacementAdmin {
                             "another command has cancelled or replaced the change of '" + rule.pattern() + "'");
                 if (now.isChanging()) changing.add(now);
             }
-            if (changing.isEmpty()) finish();
+            if (changing.isEmpty() && !drained.isEmpty()) finishDrain();
+            else if (changing.isEmpty()) finish();
             else if (leftMillis > 0)
                 cycle.runLater(POLL_MILLIS, () -> run(() -> awaitStable(changing, leftMillis - POLL_MILLIS)));
             else

@@ -104,6 +104,11 @@ final class SealedBacklog {
         return subscription.isGone() || (!hasUndecided(subscription.destination()) && unsettled(subscription) == 0);
     }
 
+    /** The destinations that may still get messages from before the seal. */
+    List<Destination> undecided() {
+        return undecided.keySet().stream().filter(this::hasUndecided).toList();
+    }
+
     boolean hasUndecided(Destination destination) {
         Deque<BooleanSupplier> waits = waitsOf(destination);
         while (!waits.isEmpty() && !waits.element().getAsBoolean()) waits.remove();

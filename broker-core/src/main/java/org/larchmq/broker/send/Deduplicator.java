@@ -197,7 +197,9 @@ public final class Deduplicator {
 
     private void makeRoom(Destination destination) {
         int window = windowOf(destination);
-        if (windows.sizeOf(destination.id()) >= window + TRIM_STEP)
+        // after a merge, the oldest ids may be the most recent ones of one shard
+        if (windows.sizeOf(destination.id()) >= window + TRIM_STEP
+                && shard.state().moves().idsSinceMerge(destination.id()) >= window)
             shard.journal().append(new WindowTrimmed(destination.id(), window));
         long limit = Math.max(maxIds, 2L * windows.windowCount()); // no window is ever emptied
         // frees a sixteenth at once, because finding the fair share visits every window

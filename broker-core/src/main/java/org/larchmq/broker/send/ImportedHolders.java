@@ -191,6 +191,12 @@ final class ImportedHolders {
         shard.journal().appendCopy(entry, storedAtMillis);
     }
 
+    /** Lets seeks reach a retained message that is about to be stored with an earlier time. */
+    void extendRetainedRange(Destination holder, long sinceMillis, long storedAtMillis) {
+        adoptRetainedRange(holder, sinceMillis);
+        markIfBeforeRange(holder, storedAtMillis);
+    }
+
     /** Only a destination that has never stored a message takes over the exported range. Another may lack some of that period. */
     private void adoptRetainedRange(Destination holder, long sinceMillis) {
         if (sinceMillis == 0 || sinceMillis >= holder.retention().sinceMillis()) return;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.backlog.Backlog;
@@ -16,6 +17,7 @@ import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.MessageEntry;
+import org.larchmq.broker.journal.MessagePreview;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -120,6 +122,22 @@ public final class MessageImporter {
         }
         return new ImportedMessage.Result(
                 stored, rejection, sends.admission.maxMessageBytes(), withoutReceiver, withoutOrigin, duplicates);
+    }
+
+    /** Passes a large message with its uploaded body to a step that stores it, and ends the upload. */
+    public void withUploadedBody(MessageRef original, String uploadId, Consumer<MessageRef> store) {
+        LargeUpload upload = findUpload(uploadId);
+        if (upload.bytes() != MessagePreview.bodyBytes(original))
+            throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "the body of a large message is incomplete");
+        ByteBuffer head = MessagePreview.copy(original, 0);
+        ByteBuffer joined = upload.message(new MessageRef(head, 0, head.limit()));
+        store.accept(new MessageRef(joined, 0, joined.limit()));
+        endUpload(uploadId);
+    }
+
+    /** See {@link ImportedHolders#extendRetainedRange}. */
+    public void extendRetainedRange(Destination holder, long sinceMillis, long storedAtMillis) {
+        holders.extendRetainedRange(holder, sinceMillis, storedAtMillis);
     }
 
     /** See {@link Deduplicator#importIds}. */

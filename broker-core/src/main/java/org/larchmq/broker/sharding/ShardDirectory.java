@@ -100,7 +100,7 @@ public final class ShardDirectory {
         if (hasOrphan() != before) notifyListeners();
     }
 
-    long storeId() {
+    public long storeId() {
         return self.storeId();
     }
 

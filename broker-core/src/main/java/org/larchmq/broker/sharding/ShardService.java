@@ -11,5 +11,6 @@ public enum ShardService {
     SUBSCRIPTIONS,
     TRANSACTIONS,
     PROXY,
-    QUEUES
+    QUEUES,
+    MOVES
 }

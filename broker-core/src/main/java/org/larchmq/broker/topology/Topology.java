@@ -136,4 +136,11 @@ public final class Topology {
     boolean isConsumed(Subscription subscription) {
         return dispatcher.feed(subscription).hasConsumers();
     }
+
+    /** Opens a pattern with the retention that its settings give it, even if it has no subscription here. */
+    public Destination openRetainingPattern(String name) {
+        Destination pattern = patterns.open(name);
+        if (!pattern.hasDurableSubscriptions()) destinations.patternBecameDurable(pattern);
+        return pattern;
+    }
 }

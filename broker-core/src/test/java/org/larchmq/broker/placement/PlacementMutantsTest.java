@@ -20,6 +20,9 @@ class PlacementMutantsTest {
                 "subscription.TopologyReconciler",
                 "if (wanted != null) topology",
                 "if (wanted != null && !ownership.routes().ruleFor(wanted.topic()).isChanging()) topology"),
+        MOVE_WITHOUT_HOLD("placement.MessageMover", "return holds.isHeld(subscription);", "return false;"),
+        MOVE_STORED_AGAIN("placement.MoveReceiver", "last.index() + 1", "0"),
+        MOVE_IGNORES_UNDECIDED("placement.MessageMover", " && undecided.isEmpty()", ""),
         POSITIONS_REUSED("session.QueueMap", ".map(shard -> readers.contains(shard) ? shard : RETIRED)", ""),
         POSITIONS_READ_WHILE_HELD("position.ReadStep", "holdsBack(view.topic(), view.group())", "equals(null)");
 
@@ -39,9 +42,11 @@ class PlacementMutantsTest {
     void simulationCatches(Mutant mutant, @TempDir Path directory) throws Exception {
         var mutation = new MutatedClasses.Mutation("broker-core", mutant.className, mutant.original, mutant.planted);
         Class<?> run = new MutatedClasses(mutation, directory).copyOf(PlacementRun.class);
-        String check = mutant.name().startsWith("POSITIONS") ? "checkPositions" : "check";
+        String check = mutant.name().startsWith("POSITIONS")
+                ? "checkPositions"
+                : mutant.name().startsWith("MOVE") ? "checkMoves" : "check";
         assertThatThrownBy(() -> MutatedClasses.call(run, check, 1L, 40L))
-                .hasMessageContaining("lost or ")
+                .hasMessageContaining(mutant == Mutant.MOVE_STORED_AGAIN ? "stored twice" : "lost or ")
                 .satisfies(caught -> System.out.println(mutant + ": " + caught.getMessage()));
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -35,6 +36,7 @@ public final class PlacementRun {
     private final Set<SimulatedBroker> stalled = new LinkedHashSet<>();
     private final List<CompletableFuture<PlacementResult>> commands = new ArrayList<>();
     private final Set<Long> switches = new HashSet<>();
+    private boolean movesMessages;
 
     public PlacementRun(long seed) {
         shards = new SimulatedShards(
@@ -49,6 +51,15 @@ public final class PlacementRun {
     /** Like {@link #check}, for a topic that is read by position. */
     static int checkPositions(long firstSeed, long seeds) {
         return checkLoad(firstSeed, seeds, PlacementRun::withPositionLoad);
+    }
+
+    /** Like {@link #check}, with commands that move the stored messages. */
+    static int checkMoves(long firstSeed, long seeds) {
+        return checkLoad(firstSeed, seeds, run -> {
+            run.movesMessages = true;
+            if (run.shards.oneIn(2)) run.shards.set("topic://s.t.a", "retention.time", "1h");
+            return run.withStandardLoad();
+        });
     }
 
     private static int checkLoad(long firstSeed, long seeds, UnaryOperator<PlacementRun> load) {
@@ -73,8 +84,10 @@ public final class PlacementRun {
             clients.add(
                     new PartitionConsumer(shards, history.reader("wildcard", "s.t.a", "s.t.b"), "s.t.*", "wildcard"));
         for (int i = 0; i < 30; i++) step();
-        clients.add(new PipelinedProducer(shards, history, 1, QUEUE, "s.q").withUngrouped(consumers == 1));
-        clients.add(new PipelinedProducer(shards, history, 2, TOPIC, "s.t.a").withUngrouped(consumers == 1));
+        clients.add(new PipelinedProducer(shards, history, 1, QUEUE, "s.q")
+                .withUngrouped(consumers == 1 && !movesMessages));
+        clients.add(new PipelinedProducer(shards, history, 2, TOPIC, "s.t.a")
+                .withUngrouped(consumers == 1 && !movesMessages));
         clients.add(new PipelinedProducer(shards, history, 3, TOPIC, "s.t.b"));
         clients.add(new LateSubscriber(this, "s.t.a"));
         for (int id = 4; id < 8; id += 2) {
@@ -125,6 +138,12 @@ public final class PlacementRun {
     private boolean isSettled() {
         return clients.stream().allMatch(RoutedClient::isIdle)
                 && shards.routes().rules().stream().noneMatch(PlacementRule::isChanging)
+                && shards.broker(Routes.MAIN)
+                        .shard
+                        .sharding()
+                        .metadata()
+                        .under("placement/move")
+                        .isEmpty()
                 && shards.names.stream()
                         .map(shard -> shards.broker(shard).shard.state())
                         .allMatch(state -> state.branches().size() == 0
@@ -168,17 +187,21 @@ public final class PlacementRun {
         List<String> owners = Stream.generate(() -> shards.pick(shards.names))
                 .limit(1 + shards.random.nextInt(4))
                 .toList();
+        OptionalInt rate = movesMessages && !shards.oneIn(4)
+                ? OptionalInt.of(shards.pick(List.of(0, 0, 500)))
+                : OptionalInt.empty();
         return switch (shards.random.nextInt(9)) {
-            case 0 -> admin.unset(pattern, false, false);
+            case 0 -> admin.unset(pattern, false, rate, false);
             case 1 -> admin.cancel(pattern, false);
             case 2, 3 -> admin.prune(pattern, false);
-            case 4 -> admin.drain(owners.get(0), false, false);
+            case 4 -> admin.drain(owners.get(0), false, rate, false);
             default ->
                 admin.set(
                         pattern,
                         owners,
                         shards.oneIn(4) ? SlotTable.By.NAME : SlotTable.By.KEY,
                         false,
+                        rate,
                         shards.oneIn(10));
         };
     }

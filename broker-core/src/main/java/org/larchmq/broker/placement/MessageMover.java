@@ -1,0 +1,202 @@
+package org.larchmq.broker.placement;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.door.Rooms;
+import org.larchmq.broker.ownership.MoveOrder;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.Retries;
+import org.larchmq.broker.ownership.ShardQuery;
+import org.larchmq.broker.ownership.ShardReport;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.sharding.ShardDirectory;
+import org.larchmq.broker.sharding.Sharding;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.routing.PlacementRule;
+
+/** The old owner's side of a {@link MoveOrder}: repeats passes, one batch at a time, and tells main how far it is. */
+@NullMarked
+final class MessageMover {
+    private static final long PAUSE_MILLIS = 20;
+    private static final long IDLE_MILLIS = 200;
+    private static final int BATCHES_PER_SECOND = 10;
+
+    private final Rooms rooms;
+    private final Foundation core;
+    private final Ownership ownership;
+    private final ShardDirectory directory;
+    private final Dispatcher dispatcher;
+    private final MoveHolds holds;
+    private final MoveSender sender;
+    private MovePass.Bookmarks bookmarks = new MovePass.Bookmarks();
+    private @Nullable Stage stage;
+    private long moved;
+    private boolean isRunning;
+    private boolean isExpiring;
+
+    MessageMover(Rooms rooms, Sharding sharding, Dispatcher dispatcher) {
+        this.rooms = rooms;
+        this.core = rooms.shard();
+        this.ownership = rooms.topology().ownership();
+        this.directory = sharding.directory();
+        this.dispatcher = dispatcher;
+        this.holds = new MoveHolds(core.state().moves(), dispatcher);
+        this.sender = new MoveSender(core, sharding);
+        readOrder(); // a session may open before resume()
+    }
+
+    boolean isHeld(Subscription subscription) {
+        return holds.isHeld(subscription);
+    }
+
+    /** Call it at the start, and whenever the metadata has changed. */
+    void resume() {
+        readOrder();
+        if (stage == null && core.state().moves().outbox().isEmpty()) return;
+        if (!isRunning) core.cycle().later(this::step);
+        isRunning = true;
+        if (!isExpiring) expireHolds();
+    }
+
+    private void readOrder() {
+        MoveOrder order = ownership.move();
+        if (stage == null
+                ? order == null
+                : stage.order.equals(order) && stage.changing.equals(stage.order.changing(ownership.routes()))) return;
+        if (order == null || stage == null || order.id() != stage.order.id()) {
+            bookmarks = new MovePass.Bookmarks();
+            moved = 0;
+        }
+        stage = order == null ? null : new Stage(order);
+        holds.follow(stage == null ? null : stage.targets);
+    }
+
+    private void expireHolds() {
+        holds.expire();
+        core.cycle().schedule();
+        isExpiring = stage != null;
+        if (isExpiring) core.cycle().runLater(IDLE_MILLIS, this::expireHolds);
+    }
+
+    private void step() {
+        if (!core.state().moves().outbox().isEmpty()) sender.deliver(this::step);
+        else if (stage != null) stage.step();
+        else isRunning = false;
+        core.cycle().schedule();
+    }
+
+    /** Answers {@link ShardQuery.Kind#MOVED}. */
+    void answer(ShardQuery query, Consumer<ShardReport> reply) {
+        reply.accept(
+                stage == null
+                        ? ShardReport.CLEAR
+                        : stage.report(!query.subject().isEmpty()));
+    }
+
+    /** The work under one order and one phase of each of its rules. */
+    private final class Stage {
+        final MoveOrder order;
+        final List<PlacementRule> changing;
+        final MoveTargets targets;
+        private final SealedBacklog transactions;
+        private List<Destination> undecided = List.of();
+        private List<String> obstacles = List.of();
+        private @Nullable MovePass pass;
+        private boolean isComplete;
+
+        Stage(MoveOrder order) {
+            this.order = order;
+            this.changing = order.changing(ownership.routes());
+            this.targets = new MoveTargets(ownership, order, rooms.settings().policy());
+            this.transactions = new SealedBacklog(core.state(), targets::movesBacklog);
+        }
+
+        void step() {
+            if (pass != null && pass.isFinished()) {
+                finish(pass);
+            } else if (isComplete && !targets.isBeforeSwitch()) {
+                stepAfter(IDLE_MILLIS);
+            } else {
+                if (pass == null) {
+                    undecided = transactions.undecided();
+                    pass = new MovePass(
+                            rooms,
+                            dispatcher,
+                            targets,
+                            holds,
+                            bookmarks,
+                            shard -> directory.leader(shard).isPresent());
+                }
+                moveBatch(pass);
+            }
+        }
+
+        /** Before the switch, passes go on even when it is complete, because held subscriptions get their messages only that way. */
+        private void finish(MovePass finished) {
+            pass = null;
+            obstacles = finished.obstacles();
+            isComplete |= finished.hasCaughtUp() && undecided.isEmpty();
+            if (finished.wasLong()) stepAfter(0);
+            else stepAfter(targets.isBeforeSwitch() ? PAUSE_MILLIS : IDLE_MILLIS);
+        }
+
+        private void moveBatch(MovePass current) {
+            // sends wait for a seal, so the limit does not apply then
+            int rate =
+                    changing.stream().anyMatch(rule -> rule.phase() == PlacementRule.Phase.SEALING) ? 0 : order.rate();
+            int size = rate == 0
+                    ? MoveBatch.MAX_MESSAGES
+                    : Math.max(1, Math.min(MoveBatch.MAX_MESSAGES, rate / BATCHES_PER_SECOND));
+            MoveBatch batch = new MoveBatch(core, dispatcher, targets, size);
+            Optional<Answer.Refused> refusal = Retries.attempt(() -> {
+                current.fill(batch);
+                batch.write();
+            });
+            if (refusal.isPresent()) {
+                obstacles = List.of(refusal.get().why());
+                pass = null;
+                bookmarks = new MovePass.Bookmarks();
+                stepAfter(IDLE_MILLIS);
+            } else if (core.state().moves().outbox().isEmpty()) {
+                stepAfter(1);
+            } else {
+                long nextMillis = dispatcher.monotonicMillis() + (rate == 0 ? 0 : 1_000L * batch.messages() / rate);
+                sender.deliver(() -> {
+                    moved += batch.messages();
+                    stepAfter(nextMillis - dispatcher.monotonicMillis());
+                });
+            }
+        }
+
+        private void stepAfter(long millis) {
+            if (millis > 0) core.cycle().runLater(millis, MessageMover.this::step);
+            else core.cycle().later(MessageMover.this::step);
+        }
+
+        ShardReport report(boolean isForSwitch) {
+            if (isComplete && isForSwitch == targets.isBeforeSwitch()) return ShardReport.CLEAR;
+            long left = core.state().destinations().stream()
+                    .filter(targets::concerns)
+                    .mapToLong(each -> each.delayedMessages()
+                            + Math.max(
+                                    each.unsettledMessages(),
+                                    each.retention() == null
+                                            ? 0
+                                            : each.retention().messages()))
+                    .sum();
+            List<String> lines = new ArrayList<>(
+                    List.of(moved + " messages have moved, and their destinations have about " + left + " here"));
+            sender.obstacle().ifPresent(lines::add);
+            lines.addAll(obstacles);
+            undecided.forEach(destination -> lines.add(destination + " waits until " + BacklogReporter.DECIDED));
+            return ShardReport.ofObstacles(lines);
+        }
+    }
+}

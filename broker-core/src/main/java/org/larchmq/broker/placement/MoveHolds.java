@@ -1,0 +1,98 @@
+package org.larchmq.broker.placement;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.delivery.Feed;
+import org.larchmq.broker.state.Lane;
+import org.larchmq.broker.state.ShardMoves;
+import org.larchmq.broker.state.Subscription;
+
+/**
+ * Stops an old owner's deliveries for a subscription whose oldest messages move, since the remaining ones are newer. The first
+ * message moves only when its consumers have settled all that they hold. If they do not, deliveries resume for a while.
+ */
+@NullMarked
+final class MoveHolds {
+    /** Consumers that read by position commit every 5 s, and the broker does not know what they have buffered. */
+    private static final long COMMIT_MILLIS = 6_000;
+
+    private static final long MAX_STALL_MILLIS = 10_000;
+    private static final long RESUMED_MILLIS = 20_000;
+
+    /** @param mark changes whenever the consumers settle something */
+    private record Progress(long mark, long atMillis) {}
+
+    private final ShardMoves moves;
+    private final Dispatcher dispatcher;
+    private final Map<Subscription, Progress> tentative = new HashMap<>();
+    private final Map<Subscription, Long> resumedUntilMillis = new HashMap<>();
+    private @Nullable MoveTargets targets;
+
+    MoveHolds(ShardMoves moves, Dispatcher dispatcher) {
+        this.moves = moves;
+        this.dispatcher = dispatcher;
+    }
+
+    /** @param next null without a move */
+    void follow(@Nullable MoveTargets next) {
+        targets = next != null && next.isBeforeSwitch() ? next : null;
+        if (targets == null) {
+            tentative.clear();
+            resumedUntilMillis.clear();
+        }
+        dispatcher.pauses().settingsChanged();
+    }
+
+    boolean isHeld(Subscription subscription) {
+        return targets != null
+                && (hasMoved(subscription) || tentative.containsKey(subscription))
+                && targets.movesBacklog(subscription.destination());
+    }
+
+    private boolean hasMoved(Subscription subscription) {
+        return targets != null && moves.isHeld(targets.moveId(), subscription);
+    }
+
+    /** Holds the subscriptions of a message. Returns one whose consumers are still busy; null if the message may move. */
+    @Nullable
+    Subscription hold(List<Subscription> subscriptions) {
+        for (Subscription each : subscriptions) {
+            if (resumedUntilMillis.containsKey(each) && dispatcher.feed(each).unacknowledged() > 0) return each;
+        }
+        Subscription busy = null;
+        for (Subscription each : subscriptions) if (!hasMoved(each) && !holdUntilQuiet(each)) busy = each;
+        return busy;
+    }
+
+    private boolean holdUntilQuiet(Subscription subscription) {
+        Feed feed = dispatcher.feed(subscription);
+        long unacknowledged = feed.unacknowledged();
+        long mark = -unacknowledged;
+        for (Lane lane : subscription.destination().lanes()) {
+            long end = lane.logged().endOffset();
+            mark += end - subscription.logged(lane.priority()).unsettled(end);
+        }
+        long now = dispatcher.monotonicMillis();
+        boolean readsByPosition = dispatcher.consumers(subscription) > feed.consumers();
+        Progress progress = tentative.merge(
+                subscription,
+                new Progress(readsByPosition ? mark : unacknowledged, now),
+                (last, next) -> last.mark == next.mark ? last : next);
+        return unacknowledged == 0 && (!readsByPosition || now - progress.atMillis >= COMMIT_MILLIS);
+    }
+
+    /** Ends the holds that have led to nothing. Call it at intervals. */
+    void expire() {
+        long now = dispatcher.monotonicMillis();
+        resumedUntilMillis.values().removeIf(until -> until <= now);
+        tentative.forEach((subscription, progress) -> {
+            if (now - progress.atMillis >= MAX_STALL_MILLIS) resumedUntilMillis.put(subscription, now + RESUMED_MILLIS);
+        });
+        if (tentative.values().removeIf(progress -> now - progress.atMillis >= MAX_STALL_MILLIS))
+            dispatcher.pauses().settingsChanged();
+    }
+}

@@ -1,0 +1,139 @@
+package org.larchmq.broker.placement;
+
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.ownership.MoveOrder;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.message.GroupId;
+import org.larchmq.message.ImplicitGroup;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.Trail;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.Route;
+import org.larchmq.routing.Routes;
+import org.larchmq.routing.RulePatterns;
+import org.larchmq.routing.Slots;
+
+/**
+ * Decides where this shard's messages go under one version of the routes. Before the switches, it moves the ordered messages of
+ * the slots that it gives away. Afterwards, it moves every message that belongs to another shard.
+ */
+@NullMarked
+final class MoveTargets {
+    private final String self;
+    private final Routes routes;
+    private final MoveOrder order;
+    private final DestinationPolicy policy;
+    private final List<String> awaitingSwitch;
+    private final Map<Destination, Boolean> concerned = new WeakHashMap<>();
+    private final GroupId groupIds = new GroupId();
+    private Map.@Nullable Entry<String, Route> lastRoute;
+
+    MoveTargets(Ownership ownership, MoveOrder order, DestinationPolicy policy) {
+        this.self = ownership.self();
+        this.routes = ownership.routes();
+        this.order = order;
+        this.policy = policy;
+        this.awaitingSwitch = order.changing(routes).stream()
+                .filter(PlacementRule::awaitsSwitch)
+                .map(PlacementRule::pattern)
+                .toList();
+    }
+
+    long moveId() {
+        return order.id();
+    }
+
+    boolean isBeforeSwitch() {
+        return !awaitingSwitch.isEmpty();
+    }
+
+    /** Whether a destination can hold messages that were sent under a pattern. */
+    static boolean mayHold(Routes routes, String pattern, Destination destination) {
+        return !destination.kind().isTemporary()
+                && !destination.isStandIn()
+                && (followsOrigin(routes, destination) || Partitions.mayAffect(pattern, destination));
+    }
+
+    /** A redrive or retry needs its original queue or subscription on the same shard. */
+    private static boolean followsOrigin(Routes routes, Destination destination) {
+        return destination.isGroupTopic()
+                || (!destination.isTopic() && routes.localQueues().contains(destination.name()));
+    }
+
+    boolean concerns(Destination destination) {
+        return concerned.computeIfAbsent(destination, this::mayGive);
+    }
+
+    private boolean mayGive(Destination destination) {
+        if (!mayHold(routes, order.pattern(), destination)) return false;
+        if (isBeforeSwitch())
+            return awaitingSwitch.stream()
+                    .anyMatch(pattern -> Partitions.givesSlots(self, routes, pattern, destination));
+        return order.sources().contains(self)
+                && (destination.isPattern()
+                        || followsOrigin(routes, destination)
+                        || !route(destination.name()).finalOwners().equals(List.of(self)));
+    }
+
+    /** Whether the pending and retained messages of a destination move now. */
+    boolean movesBacklog(Destination destination) {
+        return concerns(destination)
+                && (!isBeforeSwitch()
+                        || (Partitions.keepsOrder(policy, destination) && !followsOrigin(routes, destination)));
+    }
+
+    /** An id does not tell its slot, so every new owner gets all of them. */
+    List<String> takersOfIds(Destination destination) {
+        if (destination.isPattern() || !RulePatterns.covers(order.pattern(), destination.name())) return List.of();
+        Route route = route(destination.name());
+        if (!isBeforeSwitch()) return route.finalOwners().contains(self) ? List.of() : route.finalOwners();
+        return route.moves().stream()
+                .filter(move -> move.from().equals(self))
+                .map(Route.Move::to)
+                .toList();
+    }
+
+    /** Returns null for a message that stays. */
+    @Nullable
+    String takerOf(Destination holder, @Nullable Trail trail, MessageRef message) {
+        String name = holder.name();
+        if (trail != null && !trail.originKind().isTemporary() && (holder.isPattern() || followsOrigin(routes, holder)))
+            name = trail.originName();
+        Route route = route(name);
+        boolean isDue = isBeforeSwitch()
+                ? awaitingSwitch.contains(route.rule().pattern())
+                : RulePatterns.covers(order.pattern(), name);
+        return isDue ? takerOf(route, message) : null;
+    }
+
+    private @Nullable String takerOf(Route route, MessageRef message) {
+        OptionalInt slot = slotOf(message);
+        if (slot.isEmpty()) {
+            // only its sender knows the slot, so a producer's messages just stay together
+            if (route.finalOwners().contains(self)
+                    || (isBeforeSwitch() && !route.owners().contains(self))) return null;
+            return route.ownersOf(Slots.of(Long.toString(message.producerId()))).to();
+        }
+        Route.Move owners = route.ownersOf(slot.getAsInt());
+        return owners.to().equals(self) || (isBeforeSwitch() && !owners.from().equals(self)) ? null : owners.to();
+    }
+
+    private OptionalInt slotOf(MessageRef message) {
+        int hash = groupIds.hash(message.buffer(), message.at());
+        if (hash != 0) return OptionalInt.of(Slots.ofHash(hash));
+        if (ImplicitGroup.queueId(message.buffer(), message.at(), -1) < 0) return OptionalInt.empty();
+        return OptionalInt.of(Slots.of(ImplicitGroup.nameOf(message.buffer(), message.at())));
+    }
+
+    private Route route(String name) {
+        if (lastRoute == null || !lastRoute.getKey().equals(name)) lastRoute = Map.entry(name, routes.route(name));
+        return lastRoute.getValue();
+    }
+}

@@ -1,0 +1,37 @@
+package org.larchmq.broker.placement;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+
+/**
+ * What one shard gets of a batch: a sequence of items, each with a tag of one byte. At most one message is large.
+ */
+@NullMarked
+record Parcel(List<MovedMessage> messages, List<Ids> ids) {
+    private static final int MESSAGE = 0, IDS = 1;
+
+    /** Deduplication ids. */
+    record Ids(MovedMessage.DestinationRef destination, List<Fingerprint> fingerprints) {}
+
+    static void append(ByteWriter out, MovedMessage message) {
+        message.encode(out.putByte(MESSAGE));
+    }
+
+    static void append(ByteWriter out, Ids ids) {
+        ids.destination.encode(out.putByte(IDS));
+        out.putList(ids.fingerprints, Fingerprint::encode);
+    }
+
+    static Parcel decode(ByteReader in) {
+        Parcel parcel = new Parcel(new ArrayList<>(), new ArrayList<>());
+        while (in.remaining() > 0) {
+            if (in.getByte() == MESSAGE) parcel.messages.add(MovedMessage.decode(in));
+            else parcel.ids.add(new Ids(MovedMessage.DestinationRef.decode(in), in.getList(Fingerprint::decode)));
+        }
+        return parcel;
+    }
+}

@@ -1,0 +1,304 @@
+package org.larchmq.broker.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.larchmq.message.DestinationKind.QUEUE;
+import static org.larchmq.message.DestinationKind.TOPIC;
+
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.bulk.MessageChanges;
+import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.shard.SimulatedClient.Delivery;
+import org.larchmq.message.DeduplicationId;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.PlacementRule.Phase;
+import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.io.SimulatedDisk;
+
+/** Shard c owns all names that begin with "m.", and its drain moves them to main. */
+class MoveScenariosTest extends ShardScenario {
+    private static final int LARGE_BYTES = 600_000;
+
+    private void startDrain(int rate) {
+        admin(admin -> admin.drain("c", false, OptionalInt.of(rate), false));
+    }
+
+    private String progress() {
+        return admin(PlacementAdmin::moveProgress).details().toString();
+    }
+
+    private void finishAndRemove() {
+        for (int i = 0; i < 600 && !admin(PlacementAdmin::moveProgress).isDone(); i++) shards.advance(100);
+        assertThat(progress()).isEqualTo("[]");
+        admin(admin -> admin.removeShard("c", false));
+    }
+
+    private void fill(DestinationKind kind, String name, int count, Draft draft) {
+        for (int i = 0; i < count; i++) store("c", kind, name, draft);
+    }
+
+    private SimulatedClient subscribe(String shard, String topic, String name, int credit) {
+        SimulatedClient main = connect("main");
+        ask(then -> main.session.defineSubscription(
+                main.request(then),
+                new ConsumerRequest.Source(TOPIC, topic, "", true),
+                new ConsumerRequest.Terms(name, true, true, false)));
+        SimulatedClient client = connect(shard);
+        assertThat(ask(then -> client.subscribe(1, topic, name, SHARED_DURABLE, "", credit, then))
+                        .text())
+                .isEmpty();
+        shards.advance(200);
+        return client;
+    }
+
+    private static List<Long> numbers(SimulatedClient consumer) {
+        return consumer.deliveries.stream().map(Delivery::messageSequence).toList();
+    }
+
+    private static List<Long> range(long first, long last) {
+        return LongStream.rangeClosed(first, last).boxed().toList();
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("simulation.seeds", Boolean.getBoolean("soak") ? 200 : 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void everyKindOfMessageArrivesOnceDespitePowerLosses(long seed) {
+        shards = new SimulatedShards(seed, SimulatedBroker.SETTINGS, "main", "b", "c");
+        place("m.>", "c");
+        shards.set("topic://m.t", "retention.time", "30d");
+        shards.set("topic://m.t", "redelivery.maxDeliveries", "1");
+        shards.set("queue://m.unordered", "ordering", "none");
+        subscribe("c", "m.t", "absent", 0).disconnect();
+        subscribe("c", "m.*", "wildcard", 0).disconnect();
+        SimulatedClient partial = subscribe("c", "m.t", "partial", 10);
+        fill(TOPIC, "m.t", 30, new Draft().bodyBytes(2_000));
+        ask(then -> partial.acknowledge(true, then, new long[] {1, 1, 9}));
+        ask(then -> partial.giveBack(true, then, new long[] {1, 10, 1}));
+        partial.disconnect();
+        fill(QUEUE, "m.unordered", 20, new Draft());
+        fill(TOPIC, "m.t", 20, new Draft().dueAfter(600_000));
+        store("c", QUEUE, "m.q", new Draft().property(DeduplicationId.PROPERTY, "once"));
+        SimulatedClient sender = connect("c");
+        int queue = open(sender, QUEUE, "m.q");
+        byte[] body = new byte[LARGE_BYTES];
+        shards.random.nextBytes(body);
+        this.<ErrorCode>await(
+                then -> sender.sendLarge(0, queue, SimulatedClient.message(9, 99, body, true, 4, 0), then));
+
+        startDrain(50);
+        interruptAtRandom();
+        finishAndRemove();
+        restartWithoutCatalog("main");
+
+        store("main", QUEUE, "m.q", new Draft().property(DeduplicationId.PROPERTY, "once"));
+        SimulatedClient orders = consume("main", "m.q");
+        assertThat(numbers(orders)).containsExactly(71L, 99L);
+        assertThat(orders.deliveries.get(1).body()).isEqualTo(body);
+        assertThat(numbers(consume("main", "m.unordered"))).isEqualTo(range(31, 50));
+        assertThat(state("main").find(true, "m.t").retention().messages()).isEqualTo(30);
+        verifySubscriptions();
+    }
+
+    private void verifySubscriptions() {
+        SimulatedClient absent = subscribe("main", "m.t", "absent", 100);
+        SimulatedClient wildcard = subscribe("main", "m.*", "wildcard", 100);
+        SimulatedClient partial = subscribe("main", "m.t", "partial", 100);
+        assertThat(numbers(partial)).isEqualTo(range(11, 30));
+        var redrive = new MessageChanges.Request(MessageChanges.Change.REDRIVE, "DLQ", MessageFilter.ALL, "");
+        shards.await(shards.broker("main")
+                .shard
+                .administrator()
+                .submit(admin -> admin.changes().messages(redrive, "begin", 10)));
+        shards.advance(200);
+        assertThat(numbers(partial)).hasSize(21).endsWith(10L);
+        assertThat(numbers(absent)).isEqualTo(range(1, 30)).isEqualTo(numbers(wildcard));
+        shards.clock.advanceMillis(600_000);
+        shards.advance(2_000);
+        assertThat(numbers(absent)).hasSize(50).containsSequence(range(51, 70)).isEqualTo(numbers(wildcard));
+        assertThat(wildcard.deliveries)
+                .allMatch(each -> each.trail().originName().equals("m.t"));
+    }
+
+    /** A stalled flush makes the power loss tear the log at a random place. */
+    private void interruptAtRandom() {
+        shards.network.lossRate = 0.05;
+        for (int i = 0; i < 25; i++) {
+            String shard = shards.pick(List.of("main", "c"));
+            shards.advance(shards.random.nextInt(500));
+            shards.broker(shard).holdFlushes();
+            shards.advance(shards.random.nextInt(200));
+            if (shards.oneIn(3)) {
+                restartWithoutCatalog(shard);
+            } else {
+                shards.crash(shard);
+                shards.start(shard);
+            }
+        }
+        shards.network.lossRate = 0;
+    }
+
+    private void restartWithoutCatalog(String shard) {
+        shards.crash(shard);
+        SimulatedDisk disk = shards.disk(shard);
+        disk.paths().stream()
+                .filter(path -> path.startsWith(DataDirectory.CATALOG + "/"))
+                .toList()
+                .forEach(disk::delete);
+        shards.start(shard);
+    }
+
+    @Test
+    void messagesKeepTheirAttemptsAndTheirOrderAmongThoseInMemory() {
+        place("m.>", "c");
+        for (int i = 0; i < 6; i++) store("c", QUEUE, "m.q", new Draft().persistent(i % 2 == 0));
+        SimulatedClient failing = connect("c");
+        ask(then -> failing.consume(1, QUEUE, "m.q", "", 1, then));
+        shards.advance(100);
+        ask(then -> failing.giveBack(true, then, new long[] {1, 1, 1}));
+        startDrain(0);
+        finishAndRemove();
+
+        SimulatedClient consumer = consume("main", "m.q");
+        assertThat(numbers(consumer)).isEqualTo(range(1, 6));
+        assertThat(consumer.deliveries).extracting(Delivery::count).containsExactly(2, 1, 1, 1, 1, 1);
+    }
+
+    @Test
+    void consumerThatDoesNotAcknowledgeIsNamedAndStillGetsMessages() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 1, new Draft());
+        SimulatedClient consumer = consume("c", "m.q");
+        startDrain(0);
+        shards.advance(1_000);
+        fill(QUEUE, "m.q", 1, new Draft());
+        shards.advance(12_000);
+        assertThat(progress()).contains("m.q", "close its consumers");
+        assertThat(numbers(consumer)).containsExactly(1L, 2L);
+
+        consumer.disconnect();
+        finishAndRemove();
+        assertThat(numbers(consume("main", "m.q"))).containsExactly(1L, 2L);
+    }
+
+    /** The long backlog comes first if it has no consumer, and otherwise takes turns with the busy queue. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void longBacklogDoesNotStallABusyQueue(boolean hasConsumer) {
+        place("m.>", "c");
+        fill(QUEUE, "m.busy", 1, new Draft());
+        fill(QUEUE, "m.long", 100, new Draft());
+        SimulatedClient consumer = connect("c");
+        ask(then -> consumer.consume(1, QUEUE, "m.busy", "", 0, then));
+        if (hasConsumer) ask(then -> consumer.consume(2, QUEUE, "m.long", "", 0, then));
+        startDrain(10);
+        shards.advance(2_000);
+        fill(QUEUE, "m.busy", 1, new Draft());
+        consumer.credit(1, 10);
+        shards.advance(2_000);
+
+        assertThat(numbers(hasConsumer ? consume("main", "m.busy") : consumer)).containsExactly(1L, 102L);
+        assertThat(state("c").find(false, "m.long").unsettledMessages()).isBetween(1L, 99L);
+    }
+
+    @Test
+    void sealIsLiftedWhileATransactionStaysOpen() {
+        place("m.>", "c");
+        SimulatedClient sender = connectSilent("c");
+        int queue = open(sender, QUEUE, "m.q");
+        startDrain(0);
+        shards.advance(1_000);
+        sender.send(1, queue, encode(new Draft()), code -> {});
+        sender.session.confirmRoutes(Long.MAX_VALUE);
+        shards.advance(2_000);
+        assertThat(shards.routes().ruleFor("m.q").phase()).isEqualTo(Phase.SEALING);
+        shards.advance(10_000);
+        fill(QUEUE, "m.q", 1, new Draft());
+        assertThat(progress()).contains("transactions list");
+
+        ask(then -> sender.commit(1, List.of(), List.of(), then));
+        finishAndRemove();
+        assertThat(numbers(consume("main", "m.q"))).containsExactly(2L, 1L);
+    }
+
+    @Test
+    void plainDrainSaysWhatIsLeftAndALaterMoveTakesIt() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 3, new Draft().dueAfter(86_400_000));
+        PlacementResult drained = admin(admin -> admin.drain("c", false, false));
+        assertThat(drained.toString()).contains("not empty", "3 scheduled", "--move");
+        assertThat(admin(admin -> admin.drain("c", false, OptionalInt.of(0), true))
+                        .toString())
+                .contains("3 scheduled");
+        shards.advance(1_000);
+        assertThat(state("c").schedule().size()).isEqualTo(3);
+
+        startDrain(0);
+        finishAndRemove();
+        assertThat(state("main").schedule().size()).isEqualTo(3);
+    }
+
+    @Test
+    void rateLimitsTheMoveAndAStoppedOneStrandsNothing() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 40, new Draft());
+        startDrain(10);
+        shards.advance(2_000);
+        assertThat(state("main").find(false, "m.q").unsettledMessages()).isBetween(15L, 25L);
+        assertRefused(admin -> admin.cancel("m.>", false), "larchmq move stop");
+
+        open(connectSilent("c"), QUEUE, "m.q"); // keeps the change from its seal
+        assertThat(admin(admin -> admin.stopMove(false)).toString()).contains("may overtake");
+        admin(admin -> admin.cancel("m.>", false));
+        assertThat(shards.routes().readers(QUEUE, "m.q")).containsExactly("main", "c");
+        assertThat(Stream.of("main", "c").flatMap(shard -> numbers(consume(shard, "m.q")).stream()))
+                .isEqualTo(range(1, 40));
+    }
+
+    @Test
+    void batchForALostShardReturnsWhenThatIsRemoved() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 5, new Draft());
+        shards.broker("b").holdFlushes();
+        admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(0), false));
+        shards.advance(1_000);
+        shards.crash("b");
+        assertThat(state("c").moves().outbox()).hasSize(1);
+
+        admin(admin -> admin.stopMove(false));
+        admin(admin -> admin.cancel("m.>", false));
+        admin(admin -> admin.removeShard("b", true, false));
+        shards.advance(60_000);
+        assertThat(numbers(consume("c", "m.q"))).isEqualTo(range(1, 5));
+    }
+
+    @Test
+    void mergedDeduplicationWindowsLoseNoRecentId() {
+        shards.set("queue://m.q", "deduplication.window", "300");
+        place("m.>", "main", "c");
+        List<String> owners = List.of("main", "c");
+        for (String shard : owners) {
+            for (int i = 0; i < 300; i++)
+                store(shard, QUEUE, "m.q", new Draft().property(DeduplicationId.PROPERTY, shard + i));
+        }
+        startDrain(0);
+        finishAndRemove();
+
+        for (String id : List.of("new", "main1", "c1"))
+            store("main", QUEUE, "m.q", new Draft().property(DeduplicationId.PROPERTY, id));
+        assertThat(state("main").find(false, "m.q").unsettledMessages()).isEqualTo(601);
+    }
+}
