@@ -3522,7 +3522,7 @@ paths:
   /api/v1/shard/drain:
     post:
       operationId: shard.drain
-      summary: Move a shard's share of every rule to other shards; its backlog is consumed in place.
+      summary: Move a shard's share of every rule to other shards; with --move, its messages too.
       responses:
         '200':
           description: Done.
@@ -3550,6 +3550,14 @@ paths:
                 force:
                   description: Proceed although clients of an earlier release would be cut off.
                   type: boolean
+                move:
+                  description: Also move the stored messages to their new shards.
+                  type: boolean
+                rate:
+                  description: 'With --move: at most so many messages per second from each shard.'
+                  type: integer
+                  minimum: 1
+                  maximum: 100000000
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
@@ -3713,6 +3721,14 @@ paths:
                 force:
                   description: Proceed although clients of an earlier release would be cut off.
                   type: boolean
+                move:
+                  description: Also move the stored messages to their new shards.
+                  type: boolean
+                rate:
+                  description: 'With --move: at most so many messages per second from each shard.'
+                  type: integer
+                  minimum: 1
+                  maximum: 100000000
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
@@ -3747,6 +3763,14 @@ paths:
                 force:
                   description: Proceed although clients of an earlier release would be cut off.
                   type: boolean
+                move:
+                  description: Also move the stored messages to their new shards.
+                  type: boolean
+                rate:
+                  description: 'With --move: at most so many messages per second from each shard.'
+                  type: integer
+                  minimum: 1
+                  maximum: 100000000
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
@@ -3840,6 +3864,48 @@ paths:
                   description: A name, or a prefix such as orders.>; it covers queues and topics.
                   type: string
                   maxLength: 1024
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
+  /api/v1/move/show:
+    get:
+      operationId: move.show
+      summary: Show how far the move of messages between shards is, and what it is waiting for.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Move'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters: []
+  /api/v1/move/stop:
+    post:
+      operationId: move.stop
+      summary: Stop moving messages between shards, which can reorder partly moved groups.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
@@ -5519,6 +5585,22 @@ components:
         shard:
           type: string
         shards:
+          type: array
+          items:
+            type: string
+    Move:
+      type: object
+      additionalProperties: false
+      required:
+      - summary
+      - done
+      - details
+      properties:
+        summary:
+          type: string
+        done:
+          type: boolean
+        details:
           type: array
           items:
             type: string

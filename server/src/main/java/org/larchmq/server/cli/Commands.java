@@ -43,6 +43,7 @@ final class Commands {
             "cluster",
             "shard",
             "placement",
+            "move",
             "context",
             "whoami",
             "audit",
@@ -80,7 +81,8 @@ final class Commands {
             Map.entry("keys", "List and unblock message groups (JMSXGroupID)."),
             Map.entry("logs", "Change the broker's log level."),
             Map.entry("shard", "List, drain, remove and replace the shards of a cluster."),
-            Map.entry("placement", "Assign destinations to shards, and follow such changes."));
+            Map.entry("placement", "Assign destinations to shards, and follow such changes."),
+            Map.entry("move", "Follow or stop the move of messages between shards."));
 
     private Commands() {}
 

@@ -40,6 +40,15 @@ record ShardChangeRunner(Exchange exchange) {
         }
         Map<String, Object> result = exchange.client().call(operation.name(), arguments);
         if (exchange.output().isForPeople()) print(result, out);
+        if (waits
+                && Boolean.parseBoolean(String.valueOf(arguments.get("move")))
+                && Boolean.FALSE.equals(result.get("done"))) {
+            progress("The move continues if you press Ctrl-C; 'larchmq move show' has its progress");
+            followMove();
+            result = Json.of(
+                    "summary", "The move has ended.", "done", true, "details", List.of(), "changing", List.of());
+            if (exchange.output().isForPeople()) print(result, out);
+        }
         if (waits && mayTakeLong(operation) && !list(result, "changing").isEmpty()) {
             progress("The change continues if you press Ctrl-C; 'larchmq placement show' has its progress");
             StringJoiner summary = new StringJoiner("; ");
@@ -50,6 +59,26 @@ record ShardChangeRunner(Exchange exchange) {
         }
         if (!exchange.output().isForPeople()) exchange.output().print(out, result);
         return ExitCodes.OK;
+    }
+
+    private void followMove() throws IOException {
+        List<?> shown = List.of();
+        while (true) {
+            try {
+                Map<String, Object> state = exchange.client().call("move show", Map.of());
+                if (Boolean.TRUE.equals(state.get("done"))) return;
+                shown = reportAndPause(list(state, "details"), shown);
+            } catch (AdminException e) {
+                if (!LEADER_CHANGE.contains(e.error())) throw e;
+                shown = reportAndPause(List.of(e.problem().message()), shown);
+            }
+        }
+    }
+
+    private List<?> reportAndPause(List<?> causes, List<?> shown) {
+        for (Object cause : causes) if (!shown.contains(cause)) progress("  " + cause);
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        return causes;
     }
 
     /** Returns where the pattern's destinations are in the end. */
@@ -75,9 +104,7 @@ record ShardChangeRunner(Exchange exchange) {
                 if (!LEADER_CHANGE.contains(e.error())) throw e;
                 causes = List.of(e.problem().message());
             }
-            for (Object cause : causes) if (!shown.contains(cause)) progress("  " + cause);
-            shown = causes;
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            shown = reportAndPause(causes, shown);
         }
     }
 

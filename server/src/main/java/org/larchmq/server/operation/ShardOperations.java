@@ -7,6 +7,7 @@ import static org.larchmq.server.operation.Operation.reading;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -44,6 +45,11 @@ public final class ShardOperations {
             .optional();
     private static final Parameter<Boolean> FORCE =
             Parameter.flag("force", "Proceed although clients of an earlier release would be cut off.");
+    private static final Parameter<Boolean> MOVE =
+            Parameter.flag("move", "Also move the stored messages to their new shards.");
+    private static final Parameter<Optional<Long>> RATE = Parameter.number(
+                    "rate", "With --move: at most so many messages per second from each shard.", 1, 100_000_000)
+            .optional();
     private static final Parameter<Boolean> ABANDON =
             Parameter.flag("force", "Abandon the data of an unreachable shard whose drain has been started.");
     private static final Parameter<Boolean> WITHOUT_ALL =
@@ -73,6 +79,9 @@ public final class ShardOperations {
     /** @param changing the patterns to follow with 'placement show', unless the change is done */
     public record ShardChange(String summary, boolean done, List<String> details, List<String> changing) {}
 
+    /** @param done whether no messages are moving */
+    public record MoveView(String summary, boolean done, List<String> details) {}
+
     private ShardOperations() {}
 
     static List<Operation> all() {
@@ -82,9 +91,10 @@ public final class ShardOperations {
                 onMain(
                         changing(
                                         "shard drain",
-                                        "Move a shard's share of every rule to other shards; its backlog is consumed in place.")
-                                .with(NAME, FORCE, Parameter.DRY_RUN),
-                        (call, placement) -> placement.drain(call.get(NAME), call.get(FORCE), call.isDryRun())),
+                                        "Move a shard's share of every rule to other shards; with --move, its messages too.")
+                                .with(NAME, FORCE, MOVE, RATE, Parameter.DRY_RUN),
+                        (call, placement) ->
+                                placement.drain(call.get(NAME), call.get(FORCE), moveRate(call), call.isDryRun())),
                 onMain(
                         destroying("shard remove", "Remove a drained, empty shard from the cluster; its brokers stop.")
                                 .with(NAME, ABANDON),
@@ -111,17 +121,19 @@ public final class ShardOperations {
                         changing(
                                         "placement set",
                                         "Place destinations on shards, online. Message groups keep their order.")
-                                .with(PATTERN, SHARDS, BY, FORCE, Parameter.DRY_RUN),
+                                .with(PATTERN, SHARDS, BY, FORCE, MOVE, RATE, Parameter.DRY_RUN),
                         (call, placement) -> placement.set(
                                 call.get(PATTERN),
                                 call.get(SHARDS),
                                 call.get(BY).orElse(null),
                                 call.get(FORCE),
+                                moveRate(call),
                                 call.isDryRun())),
                 onMain(
                         changing("placement unset", "Remove a rule, so that the enclosing one applies.")
-                                .with(PATTERN, FORCE, Parameter.DRY_RUN),
-                        (call, placement) -> placement.unset(call.get(PATTERN), call.get(FORCE), call.isDryRun())),
+                                .with(PATTERN, FORCE, MOVE, RATE, Parameter.DRY_RUN),
+                        (call, placement) ->
+                                placement.unset(call.get(PATTERN), call.get(FORCE), moveRate(call), call.isDryRun())),
                 onMain(
                         changing("placement cancel", "Cancel a change whose new owners take no messages yet.")
                                 .with(PATTERN, Parameter.DRY_RUN),
@@ -137,7 +149,26 @@ public final class ShardOperations {
                                 .with(PATTERN, Parameter.DRY_RUN),
                         (call, placement) -> placement
                                 .prune(call.get(PATTERN), call.isDryRun())
-                                .exceptionally(ShardOperations::refuseWithWholeList)));
+                                .exceptionally(ShardOperations::refuseWithWholeList)),
+                reading("move show", "Show how far the move of messages between shards is, and what it is waiting for.")
+                        .scope(Scope.MAIN)
+                        .answers(MoveView.class, call -> {
+                            PlacementResult result = call.services()
+                                    .node()
+                                    .ask(shard -> shard.placement().moveProgress());
+                            return new MoveView(result.summary(), result.isDone(), result.details());
+                        }),
+                onMain(
+                        destroying(
+                                "move stop",
+                                "Stop moving messages between shards, which can reorder partly moved groups."),
+                        (call, placement) -> placement.stopMove(call.isDryRun())));
+    }
+
+    private static OptionalInt moveRate(Call call) {
+        if (call.get(MOVE)) return OptionalInt.of(call.get(RATE).orElse(0L).intValue());
+        if (call.get(RATE).isPresent()) throw new IllegalArgumentException("--rate limits a move; add --move");
+        return OptionalInt.empty();
     }
 
     private static Operation onMain(
@@ -158,7 +189,7 @@ public final class ShardOperations {
         if (!(failure instanceof ProtocolException) || usual.error() != AdminError.CONFLICT) throw usual;
         throw AdminError.CONFLICT.because(
                 String.valueOf(failure.getMessage()),
-                "see 'larchmq placement list'; messages on a former owner must be consumed, redriven or deleted first");
+                "see 'larchmq placement list'; messages on a former owner must be consumed, deleted, or moved by repeating 'shard drain' or 'placement set' with --move");
     }
 
     private static boolean concerns(Call call, PlacementRule rule) {

@@ -273,10 +273,11 @@ class ContractTest {
     /** A standalone broker has nothing to change; ShardedOperationsTest checks the contract on a cluster. */
     private void shards() {
         assertThat(first("shard/list")).containsEntry("shard", "main").containsEntry("state", "serving");
+        assertThat(ok("move/show")).containsEntry("done", true);
         assertThat(ok("placement/list")).containsEntry("items", List.of());
         assertThat(ok("placement/show", "pattern", "orders")).containsEntry("owners", List.of("main"));
         for (String path : contract.paths()) {
-            if (!path.matches(".*/(shard|placement)/.*") || !called.add(path)) continue;
+            if (!path.matches(".*/(shard|placement|move)/.*") || !called.add(path)) continue;
             Map<String, Object> arguments = Json.of("name", "b", "pattern", "orders", "shards", "b");
             arguments.keySet().retainAll(contract.parameters(path).keySet());
             assertThat(contract.call(path, arguments).statusCode()).as(path).isIn(400, 409);

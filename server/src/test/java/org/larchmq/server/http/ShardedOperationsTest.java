@@ -426,6 +426,21 @@ class ShardedOperationsTest {
     }
 
     @Test
+    void aBacklogMovesWithItsRule() {
+        fill("moving");
+        assertThat(exits(ExitCodes.USAGE, "placement set moving --shards b --rate 5"))
+                .contains("add --move");
+        assertThat(run("placement set moving --shards b --move --dry-run")).contains(MESSAGES + " pending");
+        run("placement set moving --shards b --move --rate 1 --no-wait");
+        assertThat(call("move/show")).containsEntry("done", false);
+        assertThat(call("move/stop", "dryRun", true).get("details")).asString().contains("may overtake");
+
+        assertThat(run("placement set moving --shards b --move")).contains("The move has ended");
+        assertThat(items("message/browse", "queue", "moving", "shard", "b")).hasSize(MESSAGES);
+        run("placement prune moving");
+    }
+
+    @Test
     void aHeldPartitionIsExplainedUntilItIsReleased() {
         fill("growing");
         assertThat(call("placement/set", "pattern", "growing", "shards", "main, b", "by", "key", "dryRun", true))

@@ -61,9 +61,9 @@ class OperationMatrixTest {
             admin    |              | reload, logs level, audit, user list, user set, user remove, role list, role add, role remove
             admin    |              | permission list, permission grant, permission revoke, permission test
             admin    |              | cluster status, cluster move, cluster drain, cluster remove, cluster upgrade
-            viewer   |              | shard list, placement list, placement show
+            viewer   |              | shard list, placement list, placement show, move show
             admin    |              | shard drain, shard remove, shard replace, placement set, placement unset
-            admin    |              | placement cancel, placement release, placement prune, connection admit
+            admin    |              | placement cancel, placement release, placement prune, connection admit, move stop
             """;
 
     private static final Map<String, String> VALUES = Map.of(

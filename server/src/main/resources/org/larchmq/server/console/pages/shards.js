@@ -47,7 +47,7 @@ export const shardTable = (shards, withActions) => table([
 
 const setAction = (label, shards, rule) => action(label, 'placement set', {
   title: rule ? ['Change ', foreign(rule.pattern)] : 'Add a placement rule',
-  help: 'Clients keep working, and message groups keep their order. Stored messages do not move.',
+  help: 'Clients keep working, and message groups keep their order. Stored messages stay where they are; the command line can move them.',
   previews: true,
   fields: [
     !rule && field('pattern', 'Destination name or prefix', {required: true, placeholder: 'orders.>'}),
