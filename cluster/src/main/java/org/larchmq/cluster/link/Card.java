@@ -3,6 +3,7 @@ package org.larchmq.cluster.link;
 import org.larchmq.broker.sharding.BrokerEndpoints;
 import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.cluster.status.Advertised;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 
@@ -45,6 +46,10 @@ public record Card(
 
     public BrokerEndpoints endpoints() {
         return new BrokerEndpoints(address, clientAddress, tlsAddress);
+    }
+
+    public Advertised advertised() {
+        return Advertised.of(endpoints());
     }
 
     void encode(ByteWriter out) {

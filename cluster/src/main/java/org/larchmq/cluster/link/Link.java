@@ -248,12 +248,18 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void meet(Card other) {
         Card self = links.exchange().card();
+        if (self.address().equals(dialed) && other.replica().equals(self.replica())) {
+            isOver = true; // a joiner has checked that its advertised address leads to itself
+            close();
+            return;
+        }
         if (other.clusterName().equals(self.clusterName()) && !other.shard().equals(self.shard())) {
-            partFromOtherShard();
+            links.refusalOfTakenAddress(other).ifPresentOrElse(this::refuse, this::partFromOtherShard);
             return;
         }
         Refusal refusal = links.exchange().refusal(other);
         if (refusal == null) refusal = links.refusalOfCopy(other);
+        if (refusal == null) refusal = links.refusalOfTakenAddress(other).orElse(null);
         if (refusal != null) {
             refuse(refusal);
             return;

@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +32,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.cluster.status.Advertised;
 import org.larchmq.tls.TlsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -293,6 +296,16 @@ public final class Links implements Peers {
                         + other.address() + " has just moved, or one of the two runs on a copy of the other's data"
                         + " directory. Remedy: if both run, start the copy with an empty data directory and --seed",
                 false);
+    }
+
+    /** Refuses a new broker that advertises an address of this broker or of a connected one. That of a stopped broker is free. */
+    Optional<Refusal> refusalOfTakenAddress(Card other) {
+        if (other.clusterId() != 0) return Optional.empty();
+        List<Advertised> taken = Stream.concat(Stream.of(exchange.card()), cards().stream())
+                .filter(card -> !card.replica().equals(other.replica()))
+                .map(Card::advertised)
+                .toList();
+        return other.advertised().conflictWith(taken).map(conflict -> new Refusal(conflict.refusal(), false));
     }
 
     void met(Link link) {

@@ -28,6 +28,8 @@ final class Contacts {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
     /** Looks after which a connected broker should be in the view of JGroups: a minute. */
     private static final int LATE_LOOKS = 300;
+    /** Looks between two attempts of a waiting joiner to reach the seed that has its own address. */
+    private static final int OWN_SEED_LOOKS = 10;
 
     private final ClusterSettings cluster;
     private final BrokerSettings settings;
@@ -37,6 +39,7 @@ final class Contacts {
     private volatile Group group; // null before listen
     private volatile MutualTls tls; // null without TLS
     private String address;
+    private int looksAsJoiner;
 
     Contacts(ClusterSettings cluster, BrokerSettings settings, Links links) {
         this.cluster = cluster;
@@ -141,6 +144,7 @@ final class Contacts {
                 .flatMap(Collection::stream)
                 .filter(other -> !other.equals(address))
                 .forEach(links::reach);
+        if (names.self().storeId() == 0) dialOwnSeed();
         Map<String, String> channels = new HashMap<>();
         for (Card card : links.cards()) {
             Vitals vitals = health.of(card.replica());
@@ -153,6 +157,11 @@ final class Contacts {
         channels.keySet().removeAll(inView);
         looksOutOfView.keySet().retainAll(channels.keySet());
         channels.forEach(this::sayIfUnreachable);
+    }
+
+    /** With a copied cluster.advertise, the seed that seems to be this broker is another one, which then refuses it. */
+    private void dialOwnSeed() {
+        if (++looksAsJoiner % OWN_SEED_LOOKS == 0 && cluster.seeds().contains(address)) links.reach(address);
     }
 
     private void sayIfUnreachable(String broker, String channel) {

@@ -102,10 +102,13 @@ final class Joining {
      * Whether this new broker may join the cluster of another one now. It waits until a host knows the settings in the
      * log, since the host's own may differ. Call it after the host was heard.
      *
-     * @throws CannotJoin when the settings or the clocks differ
+     * @throws CannotJoin when the settings or the clocks differ, or an address is the host's
      */
     boolean mayJoin(Card self, Card host, Health health) {
         if (host.clusterId() == 0 || self.clusterId() != 0) return false;
+        // a host of release 0.3 does not refuse this by itself
+        var conflict = self.advertised().conflictWith(List.of(host.advertised()));
+        if (conflict.isPresent()) throw new CannotJoin(conflict.get().refusal());
         String ofCluster = health.of(host.replica()).settings();
         if (ofCluster.isEmpty()) return false;
         String why = unlike(SharedSettings.parse(ofCluster), self);

@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.loop.ShardLoop;
@@ -9,6 +10,7 @@ import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.sharding.ShardService;
 import org.larchmq.cluster.naming.NameService;
+import org.larchmq.cluster.status.Advertised;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,13 +42,30 @@ final class ShardAdmission {
                     "it has to find shard 'main'. Remedy: add --seed HOST:PORT of any running broker of the cluster");
             return;
         }
+        String address = names.self().address();
+        if (cluster.seeds().stream().allMatch(address::equals)
+                && !cluster.group().findsOthers()) {
+            network.rejected(
+                    "its only seed is the address that it advertises itself, " + address
+                            + ". Remedy: set cluster.advertise to this broker's own address, and --seed to that of another one");
+            return;
+        }
         names.refreshSoon();
         byte[] request = new MetadataRequest.Check(network.sharedSettings()).encode();
         network.call(ShardInfo.MAIN, ShardNetwork.ANY_STORE, ShardService.METADATA, request, result -> {
-            if (result instanceof CallResult.Answered answer) isNameTaken.accept(MetadataRequest.isYes(answer));
+            Optional<Advertised.Conflict> conflict = addressConflict();
+            if (conflict.isPresent()) network.rejected(conflict.get().refusal());
+            else if (result instanceof CallResult.Answered answer) isNameTaken.accept(MetadataRequest.isYes(answer));
             else if (result instanceof CallResult.Refused refused) network.rejected(refused.reason());
             else names.seedRefusal().ifPresentOrElse(network::rejected, () -> retry(isNameTaken));
         });
+    }
+
+    private Optional<Advertised.Conflict> addressConflict() {
+        return Advertised.of(names.self().broker())
+                .conflictWith(names.runningBrokersOfOtherShards().stream()
+                        .map(Advertised::of)
+                        .toList());
     }
 
     private void retry(Consumer<Boolean> isNameTaken) {

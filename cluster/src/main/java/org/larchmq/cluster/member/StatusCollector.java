@@ -81,7 +81,7 @@ final class StatusCollector {
     private ReplicaStatus connected(Card card) {
         ReplicaId id = card.replica();
         var process = new ReplicaStatus.ProcessInfo(
-                card.tlsAddress().isEmpty() ? card.clientAddress() : "tls://" + card.tlsAddress(),
+                card.advertised().toClients(),
                 card.release().version(),
                 card.release().featureLevel(),
                 clusterSettings.differences(SharedSettings.of(card)));

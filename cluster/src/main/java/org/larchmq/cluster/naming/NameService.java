@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.sharding.BrokerEndpoints;
 import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.broker.sharding.ShardLeader;
 import org.larchmq.broker.sharding.ShardNetwork;
@@ -162,6 +163,17 @@ public final class NameService {
         return addresses;
     }
 
+    /** The brokers of other shards that are linked, or connected to a linked one. The metadata may name stopped ones too. */
+    public List<BrokerEndpoints> runningBrokersOfOtherShards() {
+        return links.stream()
+                .map(ShardLink::peerShards)
+                .filter(known -> !known.isEmpty())
+                .map(known -> known.get(known.size() - 1))
+                .filter(peerShard -> !peerShard.name().equals(shard))
+                .flatMap(peerShard -> peerShard.brokers().stream())
+                .toList();
+    }
+
     /** The JGroups ports of the linked brokers, as host:port. They let the channel span all shards. */
     public List<String> channels() {
         return linked().filter(broker -> broker.groupPort() != 0
@@ -202,6 +214,7 @@ public final class NameService {
         listeners.forEach(Runnable::run);
     }
 
+    /** Peers rely on the last element being this shard with its connected brokers. */
     private List<ShardInfo> knownShards() {
         return Stream.concat(recorded().stream(), Stream.of(ownShard())).toList();
     }

@@ -1,5 +1,6 @@
 package org.larchmq.cluster.status;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -56,6 +57,22 @@ public record ClusterStatus(
 
     public long countVoters(Predicate<ReplicaStatus> condition) {
         return brokers.stream().filter(ReplicaStatus::isVoter).filter(condition).count();
+    }
+
+    /** An address that two reachable brokers share. Only new brokers are refused for that, so that a cluster keeps its quorum. */
+    public Optional<Advertised.Conflict> addressConflict() {
+        List<Advertised> seen = new ArrayList<>();
+        for (ReplicaStatus broker : brokers) {
+            if (!broker.isReachable()) continue;
+            String toClients = broker.process()
+                    .map(ReplicaStatus.ProcessInfo::clientAddress)
+                    .orElse("");
+            var advertised = new Advertised(broker.address(), toClients);
+            Optional<Advertised.Conflict> conflict = advertised.conflictWith(seen);
+            if (conflict.isPresent()) return conflict;
+            seen.add(advertised);
+        }
+        return Optional.empty();
     }
 
     /** Whether stopping a replica would take away a quorum that the cluster has now. */

@@ -56,7 +56,7 @@ class MutualTlsTest {
         TestMember first = members.start(Options.first(), with(one));
         members.start(Options.joining(first), with(two));
         first.awaitStatus("replicas=2");
-        assertThat(Question.ask(first.address(), "status", two)).contains("clients=tls://127.0.0.1:2");
+        assertThat(Question.ask(first.address(), "status", two)).contains("clients=tls://127.0.0.1:" + first.tlsPort);
     }
 
     @Test

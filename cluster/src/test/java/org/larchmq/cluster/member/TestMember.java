@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -47,6 +48,9 @@ import org.larchmq.tls.TlsFiles;
 final class TestMember implements Front, AutoCloseable {
     private static final long PATIENCE_NANOS = 60_000_000_000L;
     private static final int HURRIED_SECONDS = 3;
+    /** Only advertised: nothing listens there, and nothing connects. */
+    private static final AtomicInteger CLIENT_PORTS = new AtomicInteger();
+
     private static final Pattern SELF = Pattern.compile("broker=(\\S+)\t.*\tid=([0-9a-f]{16})");
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -107,6 +111,7 @@ final class TestMember implements Front, AutoCloseable {
     final Options options;
     final BrokerSettings settings;
     final TestClock clock;
+    final int tlsPort = CLIENT_PORTS.incrementAndGet();
 
     /** Begins; {@link #awaitJoined} has to follow. */
     TestMember(Options options) {
@@ -158,7 +163,7 @@ final class TestMember implements Front, AutoCloseable {
                 options.disk(), clock, Randomness.secure(), shardLoop, threads.get(0), threads.get(1), threads.get(2));
         member = new Member(cluster, settings, place, loop, this);
         try {
-            member.listen(1, 2, new Release("test", extras.featureLevel()));
+            member.listen(CLIENT_PORTS.incrementAndGet(), tlsPort, new Release("test", extras.featureLevel()));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

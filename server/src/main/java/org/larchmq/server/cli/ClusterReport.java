@@ -54,6 +54,7 @@ record ClusterReport(ClusterStatus status) {
 
     private List<String> nextSteps() {
         List<String> steps = new ArrayList<>();
+        status.addressConflict().ifPresent(conflict -> steps.add(conflict.remedy() + "."));
         for (ReplicaStatus broker : status.brokers()) {
             if (broker.isReachable()) continue;
             String address = broker.address();
@@ -88,9 +89,12 @@ record ClusterReport(ClusterStatus status) {
         if (!status.fromLeader()) return "unknown; its leader does not answer";
         long inSync = status.countVoters(ReplicaStatus::isInSync);
         int missing = status.wantedVoters() - status.voters();
-        String verdict = missing <= 0 && inSync == status.voters() ? "healthy" : "degraded";
+        String shared = status.addressConflict()
+                .map(conflict -> ", but " + conflict.problem())
+                .orElse("");
+        String verdict = missing <= 0 && inSync == status.voters() && shared.isEmpty() ? "healthy" : "degraded";
         String more = missing > 0 ? ", " + missing + " more to start for " + status.wantedVoters() : "";
-        return verdict + "; " + inSync + " of " + status.voters() + " replicas in sync" + more;
+        return verdict + "; " + inSync + " of " + status.voters() + " replicas in sync" + more + shared;
     }
 
     /** Names the running brokers that the majority does not count on, and those of which it can spare some. */

@@ -74,11 +74,20 @@ final class Checks {
                 .toList();
         int inSync = voters.size() - missing.size();
         int wanted = Math.max(voters.size(), cluster.wantedVoters());
+        String detail = "Replicas in sync: " + inSync + " of " + wanted + String.join("", missing);
+        var conflict = cluster.addressConflict();
+        if (conflict.isPresent())
+            return Check.of(
+                    Name.REPLICAS,
+                    true,
+                    false,
+                    detail + "; " + conflict.get().problem(),
+                    conflict.get().remedy());
         return Check.of(
                 Name.REPLICAS,
                 inSync < wanted,
                 false,
-                "Replicas in sync: " + inSync + " of " + wanted + String.join("", missing),
+                detail,
                 "Start or add brokers, or run 'larchmq cluster replace' for a lost disk; see 'larchmq cluster status'");
     }
 

@@ -63,6 +63,16 @@ class ClusterReportTest {
     }
 
     @Test
+    void brokersThatShareAnAddressAreNotHealthy() {
+        cluster.putAll(Map.of("wanted", "2", "replicas", "2"));
+        Map<String, Object> first = Map.of("broker", "a:1", "id", "a", "role", "leader", "state", IN_STEP);
+        Map<String, Object> copy = Map.of("broker", "a:1", "id", "b", "role", "replica", "state", IN_STEP);
+
+        assertThat(report(List.of(first, copy)).text())
+                .contains("degraded; 2 of 2 replicas in sync, but several brokers advertise a:1", "cluster.advertise,");
+    }
+
+    @Test
     void aBrokerWithOtherSettingsIsMarked() {
         Map<String, Object> broker =
                 Map.of("version", "1", "broker", "a:1", "id", "a", "state", IN_STEP, "otherSettings", "expiry.queue");
