@@ -83,7 +83,7 @@ metadata:
 spec:
   serviceName: larchmq-brokers
   replicas: 3
-  # No broker is ready without a majority, so all start together. Updates still go one by one.
+  # No broker is ready without a majority, so all start together. Update only while all pods are ready.
   podManagementPolicy: Parallel
   # An update waits until name caches have a pod's new address: that pod may lead as soon as the next one stops.
   minReadySeconds: 30
@@ -166,7 +166,7 @@ spec:
             - {name: links, containerPort: 5682}
             - {name: clients, containerPort: 5683}
             - {name: jgroups, containerPort: 5684}
-          # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
+          # Ready means in sync and voting, so that an eviction does not take the next broker too early.
           # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:
             httpGet: {path: /health/voting, port: admin, scheme: HTTPS}

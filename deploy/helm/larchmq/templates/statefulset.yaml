@@ -18,7 +18,7 @@ metadata:
 spec:
   serviceName: {{ include "larchmq.name" . }}-brokers
   replicas: {{ .Values.replicas }}
-  # No broker is ready without a majority, so all start together. Updates still go one by one.
+  # No broker is ready without a majority, so all start together. Update only while all pods are ready.
   podManagementPolicy: Parallel
   # An update waits until name caches have a pod's new address: that pod may lead as soon as the next one stops.
   minReadySeconds: 30
@@ -119,7 +119,7 @@ spec:
             - {name: rocketmq, containerPort: 9877}
             - {name: rocketmq-grpc, containerPort: 8082}
             {{- end }}
-          # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
+          # Ready means in sync and voting, so that an eviction does not take the next broker too early.
           # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:
             httpGet: {path: /health/voting, port: admin, scheme: HTTPS}
