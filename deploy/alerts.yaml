@@ -21,7 +21,7 @@ groups:
         expr: predict_linear(larchmq_disk_free_bytes[30m], 4 * 3600) < larchmq_disk_reserved_bytes
         for: 15m
         labels: {severity: warning}
-        annotations: {summary: "Sends will be refused within 4 hours. 'larchmq status' shows who keeps the log."}
+        annotations: {summary: "This broker's disk will be full within 4 hours. 'larchmq status' shows who keeps the log."}
       - alert: LarchMQRequestsRefused
         expr: rate(larchmq_requests_refused_total[5m]) > 0
         for: 10m

@@ -19,6 +19,7 @@ import org.larchmq.cluster.member.Member;
 import org.larchmq.cluster.status.ClusterReply;
 import org.larchmq.cluster.status.ClusterRequest;
 import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaStore;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.tls.Tls;
@@ -123,6 +124,12 @@ public final class Inspection {
     /** Carries out one step of a change to the cluster. Not for a standalone broker. */
     public CompletableFuture<ClusterReply> changeCluster(ClusterRequest request) {
         return CompletableFuture.supplyAsync(() -> ClusterReply.decode(member.answer(request.encode())), loop::execute);
+    }
+
+    /** Empty for a standalone broker, and while a replica reopens its store. */
+    public CompletableFuture<Optional<ReplicaStore>> replicaStore() {
+        if (member == null) return CompletableFuture.completedFuture(Optional.empty());
+        return CompletableFuture.supplyAsync(member::store, loop::execute);
     }
 
     /** Empty for a standalone broker. */

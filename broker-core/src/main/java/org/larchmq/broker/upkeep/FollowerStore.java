@@ -85,6 +85,11 @@ public final class FollowerStore {
         return log.acceptsMessages() ? log.spacePressure() : CommitLog.REFUSING;
     }
 
+    /** See {@link CommitLog#usableBytes}; {@link #pressure} refreshes it. */
+    public long usableBytes() {
+        return store.log().usableBytes();
+    }
+
     /** See {@link CommitLog#reservedBytes}. */
     public long reservedBytes() {
         return store.log().reservedBytes();

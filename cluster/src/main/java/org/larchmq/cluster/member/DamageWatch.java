@@ -65,6 +65,10 @@ final class DamageWatch {
         return hasFailedRead;
     }
 
+    Scrub scrub() {
+        return scrub;
+    }
+
     void stop() {
         scrub.stop();
     }

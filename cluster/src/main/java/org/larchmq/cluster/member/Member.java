@@ -20,6 +20,7 @@ import org.larchmq.cluster.naming.NameService;
 import org.larchmq.cluster.naming.ShardTransport;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaStore;
 import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsException;
 
@@ -162,6 +163,11 @@ public final class Member {
     /** The replicas of this broker's shard. */
     public ClusterStatus status() {
         return replica.status();
+    }
+
+    /** Empty while the store is not open. */
+    public Optional<ReplicaStore> store() {
+        return StatusCollector.store(replica.life());
     }
 
     /** All shards, as far as this broker knows. */

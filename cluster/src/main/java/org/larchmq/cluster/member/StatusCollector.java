@@ -5,14 +5,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.upkeep.Scrub;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Vitals;
+import org.larchmq.cluster.quorum.QuorumLog;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaRole;
 import org.larchmq.cluster.status.ReplicaState;
 import org.larchmq.cluster.status.ReplicaStatus;
+import org.larchmq.cluster.status.ReplicaStore;
 
 /** Assembles the {@link ClusterStatus} from what this broker knows. Confined to the shard's event loop. */
 @NullMarked
@@ -33,6 +37,20 @@ final class StatusCollector {
 
     static ClusterStatus collect(ClusterSettings cluster, ReplicaView view, Health health) {
         return new StatusCollector(view, health).status(cluster);
+    }
+
+    /** Empty while the store is not open. */
+    static Optional<ReplicaStore> store(@Nullable Life life) {
+        if (life == null || life.isOver()) return Optional.empty();
+        int pressure = life.store().pressure();
+        Scrub scrub = life.damage().scrub();
+        return Optional.of(new ReplicaStore(
+                life.store().usableBytes(),
+                life.store().reservedBytes(),
+                pressure > 0,
+                pressure >= QuorumLog.FULL,
+                scrub.readBytes(),
+                scrub.damagedPlaces()));
     }
 
     private ClusterStatus status(ClusterSettings cluster) {

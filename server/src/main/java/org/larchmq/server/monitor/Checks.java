@@ -9,6 +9,7 @@ import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaStatus;
+import org.larchmq.cluster.status.ReplicaStore;
 import org.larchmq.server.config.AdminSettings;
 import org.larchmq.server.monitor.Check.Name;
 
@@ -31,6 +32,7 @@ final class Checks {
             if (!figures.backlog().staleGroup().isEmpty())
                 all.add(groups(figures.backlog().staleGroup()));
         });
+        reading.followerStore().ifPresent(store -> all.add(followerDisk(store)));
         reading.vitals()
                 .ifPresent(vitals -> all.add(Check.of(
                         Name.CONNECTIONS,
@@ -109,6 +111,16 @@ final class Checks {
                         "Non-persistent messages use " + Words.size(store.memoryBytes()) + " of "
                                 + Words.size(store.memoryLimitBytes()),
                         "Consume them, or raise limits.memoryBudget; further ones spill to disk"));
+    }
+
+    private static Check followerDisk(ReplicaStore store) {
+        return Check.of(
+                Name.DISK,
+                store.isNearlyFull(),
+                store.isFull(),
+                Words.size(store.freeBytes()) + " of the disk are free on this follower, and "
+                        + Words.size(store.reservedBytes()) + " are reserved",
+                "Free disk space on this broker, or consume or purge what 'larchmq status' lists");
     }
 
     private static List<Check> backlog(Backlog backlog, AdminSettings.Thresholds most) {

@@ -23,6 +23,7 @@ import org.larchmq.broker.session.Views.SubscriptionView;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaState;
 import org.larchmq.cluster.status.ReplicaStatus;
+import org.larchmq.cluster.status.ReplicaStore;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.server.json.Json;
@@ -54,6 +55,8 @@ public final class Metrics {
         Metrics metrics = new Metrics(reading.shard());
         metrics.state(reading, checks);
         reading.vitals().ifPresent(metrics::vitals);
+        reading.vitals().ifPresent(vitals -> metrics.scrub(vitals, reading.replica()));
+        reading.followerStore().ifPresent(store -> metrics.disk(store.freeBytes(), store.reservedBytes()));
         reading.figures().ifPresent(metrics::messages);
         reading.figures().ifPresent(figures -> metrics.store(figures.store(), figures.latencies()));
         metrics.shards(reading.shard());
@@ -177,8 +180,6 @@ public final class Metrics {
                 "larchmq_logins_refused",
                 "Failed authentications, of messaging clients and over HTTP.",
                 vitals.refusedLogins());
-        out.counter("larchmq_scrub_read_bytes", "Bytes read by the scrub.", vitals.scrubbedBytes());
-        out.gauge("larchmq_scrub_damaged_places", "Corrupt ranges found by the scrub.", vitals.damagedPlaces());
         for (ErrorCode code : ErrorCode.values()) {
             long refused = vitals.refusals().getOrDefault(code, 0L);
             if (refused > 0 || USUAL_REFUSALS.contains(code))
@@ -243,9 +244,7 @@ public final class Metrics {
 
     private void store(StoreView store, Latencies latencies) {
         out.gauge("larchmq_log_bytes", "Length of the commit log.", store.logBytes());
-        out.gauge("larchmq_disk_free_bytes", "Free space on the disk of the data directory.", store.diskFreeBytes());
-        out.gauge(
-                "larchmq_disk_reserved_bytes", "Free space below which sends are refused.", store.diskReservedBytes());
+        disk(store.diskFreeBytes(), store.diskReservedBytes());
         out.gauge("larchmq_memory_bytes", "Memory used by non-persistent messages.", store.memoryBytes());
         out.gauge("larchmq_memory_limit_bytes", "The setting limits.memoryBudget.", store.memoryLimitBytes());
         out.histogram("larchmq_flush_seconds", "Latency of a log flush (fsync).", latencies.flushNanos(), 1e9);
@@ -255,6 +254,21 @@ public final class Metrics {
                 "Commit latency of non-transacted persistent messages, sampled 1 in 64.",
                 latencies.sendNanos(),
                 1e9);
+    }
+
+    private void disk(long freeBytes, long reservedBytes) {
+        out.gauge("larchmq_disk_free_bytes", "Free space on the disk of the data directory.", freeBytes);
+        out.gauge("larchmq_disk_reserved_bytes", "Free space below which sends are refused.", reservedBytes);
+    }
+
+    /** A leader has two scrubs, which may find the same damage: one at its election, and the periodic one of every replica. */
+    private void scrub(Inspection.Vitals vitals, Optional<ReplicaStore> replica) {
+        long readBytes = vitals.scrubbedBytes()
+                + replica.map(ReplicaStore::scrubbedBytes).orElse(0L);
+        long damaged = Math.max(
+                vitals.damagedPlaces(), replica.map(ReplicaStore::damagedPlaces).orElse(0L));
+        out.counter("larchmq_scrub_read_bytes", "Bytes read by the scrub.", readBytes);
+        out.gauge("larchmq_scrub_damaged_places", "Corrupt ranges found by the scrub.", damaged);
     }
 
     private void destination(DestinationView view) {

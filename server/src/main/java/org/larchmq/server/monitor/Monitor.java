@@ -102,7 +102,8 @@ public final class Monitor {
                 figures,
                 cluster,
                 certificate,
-                broker.filter(running -> withFigures && cluster.isPresent()).flatMap(ShardHealth::read));
+                broker.filter(running -> withFigures && cluster.isPresent()).flatMap(ShardHealth::read),
+                broker.filter(running -> withFigures).flatMap(running -> Node.await(running.replicaStore())));
     }
 
     private Reading.Certificate certificate(CurrentTls files) {

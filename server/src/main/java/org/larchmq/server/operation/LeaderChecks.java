@@ -25,6 +25,8 @@ import org.larchmq.server.monitor.Reading;
 public final class LeaderChecks {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Caller BROKER = new Caller(Caller.OWNER, "", "check", false);
+    /** Chooses the first of two equal results. */
+    private static final BinaryOperator<Check> WORSE = BinaryOperator.maxBy(Comparator.comparing(Check::status));
 
     private LeaderChecks() {}
 
@@ -45,8 +47,7 @@ public final class LeaderChecks {
         Json.objects(Json.tree(overview).get("checks")).stream()
                 .map(Check::read)
                 .forEach(check -> worst.put(check.name(), check));
-        for (Check check : own)
-            worst.merge(check.name(), check, BinaryOperator.maxBy(Comparator.comparing(Check::status)));
+        for (Check check : own) worst.merge(check.name(), check, WORSE);
         return List.copyOf(worst.values());
     }
 
@@ -77,7 +78,12 @@ public final class LeaderChecks {
     static List<Check> complete(List<Check> own, Supplier<Optional<Object>> askLeader) {
         Map<Check.Name, Check> all = new EnumMap<>(Check.Name.class);
         for (Check check : ofLeader(askLeader)) all.put(check.name(), check);
-        for (Check check : own) all.put(check.name(), check);
+        for (Check check : own) {
+            // a follower with free space must still say that the leader refuses sends
+            if (check.name() == Check.Name.DISK)
+                all.merge(check.name(), check, (leaders, local) -> WORSE.apply(local, leaders));
+            else all.put(check.name(), check);
+        }
         return List.copyOf(all.values());
     }
 
@@ -101,7 +107,7 @@ public final class LeaderChecks {
         return List.of(new Check(
                 Check.Name.LEADER,
                 Check.Status.CRITICAL,
-                why + ", so replicas, disk, memory and messages are not checked",
+                why + ", so replicas, the leader's disk, memory and messages are not checked",
                 "Find the leader with 'larchmq cluster status', and run the check there"));
     }
 }

@@ -166,7 +166,8 @@ class MetricsTest {
                         "main",
                         List.of(new ShardStatus(
                                 new ShardInfo("b", 1, List.of()), Optional.empty(), 1, List.of(), false)),
-                        Optional.of(new ShardHealth.Pending(List.of("orders"), 1, 1, 60)))));
+                        Optional.of(new ShardHealth.Pending(List.of("orders"), 1, 1, 60)))),
+                Optional.empty());
         assertThat(Checks.of(reading, new AdminSettings.Thresholds(10, 10, 10)))
                 .allMatch(check ->
                         check.status() != Check.Status.OK && !check.remedy().isEmpty())
@@ -193,6 +194,7 @@ class MetricsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(StatusCodec.decode(status)),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
         assertThat(new String(Metrics.ofBroker(reading, List.of()), UTF_8))

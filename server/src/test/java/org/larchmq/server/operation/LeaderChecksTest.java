@@ -25,6 +25,19 @@ class LeaderChecksTest {
     }
 
     @Test
+    void aFollowerReportsTheWorseOfItsOwnDiskAndTheLeaders() {
+        var disk = Map.of("name", "disk", "status", "warning", "detail", "leader", "remedy", "");
+        Optional<Object> leader = Optional.of(Map.of("phase", "serving", "checks", List.of(disk)));
+
+        for (Check.Status own : Check.Status.values()) {
+            assertThat(LeaderChecks.complete(List.of(new Check(Check.Name.DISK, own, "follower", "")), () -> leader))
+                    .filteredOn(check -> check.name() == Check.Name.DISK)
+                    .extracting(Check::detail)
+                    .containsExactly(own == Check.Status.OK ? "leader" : "follower");
+        }
+    }
+
+    @Test
     void aFollowerHasTheChecksOfALeaderThatAnswers() {
         assertThat(verdicts(() -> overview("serving"))).containsExactly("READY OK", "LEADER OK", "LAG WARNING");
     }
