@@ -71,14 +71,19 @@ final class ChangePlanner {
             List<String> rest = rule.to().shards().stream()
                     .filter(other -> !other.equals(shard))
                     .toList();
-            SlotTable target = rule.to()
+            SlotTable target = (rule.awaitsSwitch() ? rule.from() : rule.to())
                     .rebalance(
                             rest.isEmpty() ? List.of(successorOf(shard)) : rest,
                             rule.to().by());
-            changes.add(
-                    change(rule.pattern(), target, live(rule.pattern()).isPresent() ? Intent.UPDATE : Intent.CREATE));
+            Intent intent = live(rule.pattern()).isPresent() ? Intent.UPDATE : Intent.CREATE;
+            changes.add(rule.awaitsSwitch() ? redirect(rule, target) : change(rule.pattern(), target, intent));
         }
         return changes;
+    }
+
+    /** A change towards a shard that is lost would never finish, so a drain gives it another target. */
+    private PlacementRule redirect(PlacementRule rule, SlotTable target) {
+        return checkNoCycle(rule.restart(target, Intent.UPDATE, version));
     }
 
     /** Prefers a shard that is in use to one that may have been drained for removal. */
@@ -107,7 +112,10 @@ final class ChangePlanner {
         if (rule.phase() == Phase.RELEASING)
             throw refusal("the new owners of '" + pattern
                     + "' already store messages; wait for the change to finish, or run 'larchmq placement release'");
-        rule.from().shards().forEach(this::requireShard);
+        if (!routes.shardNames().containsAll(rule.from().shards()))
+            throw refusal(
+                    "an old owner of '" + pattern + "' was removed, so the change has to finish; if a new owner is"
+                            + " lost too, run 'larchmq shard drain' for it");
         return rule.cancel(version);
     }
 
@@ -138,9 +146,12 @@ final class ChangePlanner {
                     isBeingRemoved(inner) || (inner.intent() == Intent.CREATE && inner.phase() != Phase.RELEASING);
             if (mayBecomeUnset && RulePatterns.covers(pattern, inner.pattern())) requireStable(inner);
         }
-        PlacementRule rule = base.prepare(pattern, target, intent, version);
-        if (rule.from().by() == SlotTable.By.KEY && target.by() == SlotTable.By.KEY)
-            checkNoCycle(List.of(rule.route()), "'" + pattern + "'");
+        return checkNoCycle(base.prepare(pattern, target, intent, version));
+    }
+
+    private static PlacementRule checkNoCycle(PlacementRule rule) {
+        if (rule.from().by() == SlotTable.By.KEY && rule.to().by() == SlotTable.By.KEY)
+            checkNoCycle(List.of(rule.route()), "'" + rule.pattern() + "'");
         return rule;
     }
 
@@ -188,7 +199,8 @@ final class ChangePlanner {
     static void requireStable(PlacementRule rule) {
         if (rule.isChanging())
             throw refusal("the placement of '" + rule.pattern()
-                    + "' is still changing; 'larchmq placement show' says what it waits for");
+                    + "' is still changing; 'larchmq placement show' says what it waits for, and 'larchmq placement "
+                    + (rule.awaitsSwitch() ? "cancel" : "release") + "' ends it");
     }
 
     private Optional<PlacementRule> live(String pattern) {

@@ -144,6 +144,13 @@ final class LeftoverScanner {
         List<String> found = contents(state.destinations().stream()
                 .filter(each -> !each.isTraceTopic())
                 .toList());
+        long temporary = state.destinations().stream()
+                .filter(each -> each.kind().isTemporary())
+                .count();
+        if (temporary > 0)
+            found.add(temporary
+                    + " temporary destinations are in use, and cannot move: restart their applications with the"
+                    + " address of another shard (see 'larchmq connection list --shard " + ownership.self() + "')");
         if (state.branches().size() > 0) found.add(state.branches().size() + " transactions are prepared");
         if (state.crossShard().size() > 0)
             found.add(state.crossShard().size() + " cross-shard commits are not confirmed by their participants");
