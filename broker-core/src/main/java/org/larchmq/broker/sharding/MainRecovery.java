@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
@@ -31,6 +32,8 @@ final class MainRecovery {
     private final ShardNetwork network;
     private final ShardCalls calls;
     private final ClusterMetadata metadata;
+    /** By former store of main; only below feature level 3, where the log cannot hold them. */
+    private final Map<Long, MergeBase> unloggedBases = new TreeMap<>();
 
     MainRecovery(Foundation core, ShardNetwork network, ShardCalls calls, ClusterMetadata metadata) {
         this.core = core;
@@ -40,24 +43,76 @@ final class MainRecovery {
         this.metadata = metadata;
     }
 
-    /** Adopts the copy of a shard that is ahead, as after a rollback of main's disk. The next poll repeats a failed attempt. */
-    void catchUpWith(ShardInfo shard) {
-        calls.call(
-                shard.name(), shard.storeId(), ShardService.METADATA, new MetadataRequest.Fetch().encode(), result -> {
-                    long before = metadata.version();
-                    try {
-                        if (result instanceof CallResult.Answered answer)
-                            metadata.install(MetadataCopy.decode(answer.payload()));
-                    } catch (StoreException e) {
-                        if (!e.error().isPassing()) throw e;
-                    }
-                    if (metadata.version() == before) return;
-                    LOG.warn(
-                            "LMQ531 Shard 'main' had metadata version {} and has adopted version {} from shard '{}': its data directory is an older copy",
-                            before,
-                            metadata.version(),
-                            shard.name());
-                });
+    /** Returns whether a shard has changes that main lacks, and begins to adopt them. The next poll repeats a failed attempt. */
+    boolean adoptIfNewer(MetadataRequest.Poll poll, long ownStoreId) {
+        ShardInfo shard = poll.shard();
+        if (poll.mainStoreId() == ownStoreId) {
+            if (poll.version() <= metadata.version()) return false;
+            fetch(shard, copy -> catchUp(shard.name(), copy));
+            return true;
+        }
+        if (ShardRecords.isRetired(records, shard.storeId())
+                || baseBefore(poll.mainStoreId(), poll.version()).isEmpty()) return false;
+        fetch(
+                shard,
+                copy -> mainOf(copy)
+                        .ifPresent(former -> baseBefore(
+                                        former.storeId(), copy.content().version())
+                                .ifPresent(base -> merge(shard.name(), copy, former, base))));
+        return true;
+    }
+
+    private void fetch(ShardInfo shard, Consumer<MetadataCopy> then) {
+        byte[] request = new MetadataRequest.Fetch().encode();
+        calls.call(shard.name(), shard.storeId(), ShardService.METADATA, request, result -> {
+            try {
+                if (result instanceof CallResult.Answered answer) then.accept(MetadataCopy.decode(answer.payload()));
+            } catch (StoreException e) {
+                if (!e.error().isPassing()) throw e;
+            }
+        });
+    }
+
+    /** Installs a later version of this store's own history, as after a rollback of its disk. */
+    private void catchUp(String shard, MetadataCopy copy) {
+        long before = metadata.version();
+        metadata.install(copy);
+        if (metadata.version() == before) return;
+        LOG.warn(
+                "LMQ531 Shard 'main' had metadata version {} and has adopted version {} from shard '{}': its data directory is an older copy",
+                before,
+                metadata.version(),
+                shard);
+    }
+
+    private void merge(String shard, MetadataCopy copy, ShardInfo former, MergeBase base) {
+        MetadataMerge merge = MetadataMerge.of(base, records, copy);
+        adopt(copy, former, merge.changes());
+        LOG.warn(
+                "LMQ536 Shard 'main' has adopted metadata from shard '{}' that it lacked when it was replaced. Records left out because of later changes: {}",
+                shard,
+                merge.superseded().isEmpty() ? "none" : String.join(", ", merge.superseded()));
+    }
+
+    private void adopt(MetadataCopy copy, ShardInfo former, Map<String, byte[]> adopted) {
+        Map<String, byte[]> changes = new TreeMap<>(adopted);
+        changes.putAll(ShardRecords.retire(former));
+        MergeBase base = MergeBase.of(copy);
+        boolean isLogged = core.journal().supports(FeatureLevel.V3);
+        if (isLogged) changes.put(ShardRecords.adoptedKey(former.storeId()), base.encode());
+        metadata.writeAfter(copy.content().version(), changes);
+        if (!isLogged) unloggedBases.put(former.storeId(), base);
+    }
+
+    /** What was adopted from a former store of main, if that is older than a version. */
+    private Optional<MergeBase> baseBefore(long formerStoreId, long version) {
+        byte[] logged = records.get(ShardRecords.adoptedKey(formerStoreId));
+        return Optional.ofNullable(logged.length > 0 ? MergeBase.decode(logged) : unloggedBases.get(formerStoreId))
+                .filter(base -> base.version() < version);
+    }
+
+    private static Optional<ShardInfo> mainOf(MetadataCopy copy) {
+        return ShardRecords.shards(copy.content().records()).stream().findFirst();
     }
 
     /** Adopts the newest copy and retires the store that it names as main, in one entry. */
@@ -95,14 +150,12 @@ final class MainRecovery {
 
     private void adoptNewest(Map<String, CallResult> replies, long ownStoreId, boolean force) {
         MetadataCopy newest = newest(replies);
+        if (metadata.isOriginal() && mergeOtherReplacements(replies, ownStoreId)) return;
         List<ShardInfo> shards = ShardRecords.shards(newest.content().records());
         if (shards.isEmpty() || shards.get(0).storeId() == ownStoreId)
             throw refusal("this store is shard 'main' already");
         ShardInfo former = shards.get(0);
-        Optional<ShardLeader> rival = network.leader(ShardInfo.MAIN, former.storeId());
-        if (rival.isPresent())
-            throw refusal("the previous store is still running at "
-                    + rival.get().broker().clusterAddress() + "; stop its brokers first");
+        requireStopped(former);
         List<String> missing = shards.stream()
                 .skip(1)
                 .map(ShardInfo::name)
@@ -112,9 +165,33 @@ final class MainRecovery {
             throw refusal("these shards are unreachable and may have newer metadata: " + String.join(", ", missing)
                     + "; start them, or add --force");
         }
-        Map<String, byte[]> changes = new TreeMap<>(newest.entryFor(records).records());
-        changes.putAll(ShardRecords.retire(former));
-        metadata.writeAfter(newest.content().version(), changes);
+        adopt(newest, former, newest.entryFor(records).records());
+    }
+
+    /** Merges the copies from stores that had replaced the same main as this one. Returns whether there were any. */
+    private boolean mergeOtherReplacements(Map<String, CallResult> replies, long ownStoreId) {
+        long before = metadata.version();
+        replies.forEach((shard, reply) -> {
+            if (!(reply instanceof CallResult.Answered answer)) return;
+            MetadataCopy copy = MetadataCopy.decode(answer.payload());
+            ShardInfo other = mainOf(copy).orElse(null);
+            List<Long> replaced = ShardRecords.formerMains(copy.content().records());
+            if (other == null || other.storeId() == ownStoreId || replaced.contains(ownStoreId)) return;
+            if (ShardRecords.isRetired(records, other.storeId())) return;
+            requireStopped(other);
+            replaced.stream()
+                    .flatMap(storeId -> baseBefore(storeId, copy.content().version()).stream())
+                    .max(Comparator.comparingLong(MergeBase::version))
+                    .ifPresent(base -> merge(shard, copy, other, base));
+        });
+        return metadata.version() > before;
+    }
+
+    private void requireStopped(ShardInfo former) {
+        Optional<ShardLeader> rival = network.leader(ShardInfo.MAIN, former.storeId());
+        if (rival.isPresent())
+            throw refusal("the previous store is still running at "
+                    + rival.get().broker().clusterAddress() + "; stop its brokers first");
     }
 
     private MetadataCopy newest(Map<String, CallResult> replies) {

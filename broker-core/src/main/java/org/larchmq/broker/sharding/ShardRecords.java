@@ -19,6 +19,7 @@ import org.larchmq.message.Utf8;
  * | shards/NAME      | a {@link ShardInfo}                                      |
  * | retired/STORE_ID | the name of the shard whose store was removed or replaced |
  * | settled/STORE_ID | 1: that retired store has left no unconfirmed decision   |
+ * | adopted/STORE_ID | the {@link MergeBase} of that retired store of main      |
  * </pre>
  */
 @NullMarked
@@ -27,6 +28,7 @@ public final class ShardRecords {
     private static final String SHARDS = "shards/";
     private static final String RETIRED = "retired/";
     private static final String SETTLED = "settled/";
+    private static final String ADOPTED = "adopted/";
 
     private ShardRecords() {}
 
@@ -52,7 +54,25 @@ public final class ShardRecords {
         return ShardInfo.decode(new ByteReader(ByteBuffer.wrap(value)));
     }
 
-    private static String key(String shard) {
+    /** Whether a record is about stores and their addresses, which every replacement changes. */
+    static boolean isBookkeeping(String key) {
+        return key.startsWith(SHARDS) || key.startsWith(ADOPTED);
+    }
+
+    static String adoptedKey(long storeId) {
+        return ADOPTED + Long.toHexString(storeId);
+    }
+
+    /** The former stores of main that some records name as retired. */
+    static List<Long> formerMains(Map<String, byte[]> records) {
+        byte[] main = Utf8.encode(ShardInfo.MAIN);
+        return records.entrySet().stream()
+                .filter(record -> record.getKey().startsWith(RETIRED) && Arrays.equals(record.getValue(), main))
+                .map(record -> Long.parseUnsignedLong(record.getKey().substring(RETIRED.length()), 16))
+                .toList();
+    }
+
+    static String key(String shard) {
         return SHARDS + shard;
     }
 

@@ -222,8 +222,7 @@ public final class ShardRegistry {
     private void poll(MetadataRequest.Poll poll, Consumer<CallResult> reply) {
         checkLineage(poll);
         ShardInfo shard = poll.shard();
-        if (poll.mainStoreId() == directory.storeId() && poll.version() > metadata.version()) {
-            recovery.catchUpWith(shard);
+        if (recovery.adoptIfNewer(poll, directory.storeId())) {
             reply.accept(new CallResult.Unavailable("shard 'main' is adopting newer metadata", true));
             return;
         }

@@ -87,6 +87,30 @@ public final class SimulatedShards {
         network.changeStoreId(shard);
     }
 
+    /** Restarts a shard, and returns a copy of its disk. */
+    public SimulatedDisk backUp(String shard) {
+        advance(500);
+        SimulatedDisk before = disk(shard);
+        crash(shard);
+        SimulatedDisk backup = before.afterPowerLoss();
+        start(shard);
+        advance(1_000);
+        return backup;
+    }
+
+    /** Starts a shard on a backup, with another store id. */
+    public void restore(String shard, SimulatedDisk backup) {
+        loseDisk(shard);
+        disks.put(shard, backup);
+        start(shard);
+        advance(1_000);
+    }
+
+    public void replace(String shard, boolean force) {
+        await(broker(Routes.MAIN).shard.sharding().registry().replace(shard, force));
+        advance(1_000);
+    }
+
     public void advance(long millis) {
         if (running.isEmpty()) clock.advanceMillis(millis);
         network.advance(millis);
