@@ -98,6 +98,7 @@ final class MoveCoordinator {
                         + "': a session's new messages without a JMSXGroupID can overtake its stored ones");
         }
         warnings.add("moved messages get new RocketMQ offsets, so broadcasting and pull consumers read them again");
+        warnings.add("limits and retention.size count per shard; raise them if merged partitions could exceed them");
         return warnings;
     }
 

@@ -71,18 +71,22 @@ final class MoveHolds {
     private boolean holdUntilQuiet(Subscription subscription) {
         Feed feed = dispatcher.feed(subscription);
         long unacknowledged = feed.unacknowledged();
-        long mark = -unacknowledged;
-        for (Lane lane : subscription.destination().lanes()) {
-            long end = lane.logged().endOffset();
-            mark += end - subscription.logged(lane.priority()).unsettled(end);
-        }
         long now = dispatcher.monotonicMillis();
         boolean readsByPosition = dispatcher.consumers(subscription) > feed.consumers();
         Progress progress = tentative.merge(
                 subscription,
-                new Progress(readsByPosition ? mark : unacknowledged, now),
+                new Progress(readsByPosition ? settled(subscription) : unacknowledged, now),
                 (last, next) -> last.mark == next.mark ? last : next);
         return unacknowledged == 0 && (!readsByPosition || now - progress.atMillis >= COMMIT_MILLIS);
+    }
+
+    private static long settled(Subscription subscription) {
+        long settled = 0;
+        for (Lane lane : subscription.destination().lanes()) {
+            long end = lane.logged().endOffset();
+            settled += end - subscription.logged(lane.priority()).unsettled(end);
+        }
+        return settled;
     }
 
     /** Ends the holds that have led to nothing. Call it at intervals. */

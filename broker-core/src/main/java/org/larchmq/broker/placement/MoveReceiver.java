@@ -17,6 +17,7 @@ import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MoveEntry;
 import org.larchmq.broker.journal.MoveEntry.ParcelIndex;
+import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
@@ -101,7 +102,7 @@ final class MoveReceiver {
     }
 
     private Destination open(DestinationRef named) {
-        if (named.kind() == DestinationRef.Kind.PATTERN) return topology.openRetainingPattern(named.name());
+        if (named.kind() == DestinationRef.Kind.PATTERN) return topology.openPattern(named.name());
         boolean isTopic = named.kind() != DestinationRef.Kind.QUEUE;
         if (isTopic && GroupTopicNames.isRetry(named.name()))
             return groupTopics.openRetries(named.name()).destination();
@@ -115,6 +116,13 @@ final class MoveReceiver {
     private void store(ParcelIndex from, MovedMessage message) {
         Destination holder = open(message.destination());
         if (message.state() == State.RETAINED) {
+            if (holder.isPattern() && holder.retention() == null) {
+                // its history can outlive the subscriptions that would have started this
+                core.journal()
+                        .append(new RetentionEntry.RetentionStarted(
+                                holder.id(), state.nextId(), message.retainedSinceMillis()));
+                topology.destinations().patternBecameDurable(holder);
+            }
             if (holder.retention() == null)
                 throw ChangePlanner.refusal(
                         holder + " has no retention there; set its retention.time until the move is complete");

@@ -137,10 +137,8 @@ public final class Topology {
         return dispatcher.feed(subscription).hasConsumers();
     }
 
-    /** Opens a pattern with the retention that its settings give it, even if it has no subscription here. */
-    public Destination openRetainingPattern(String name) {
-        Destination pattern = patterns.open(name);
-        if (!pattern.hasDurableSubscriptions()) destinations.patternBecameDurable(pattern);
-        return pattern;
+    /** Opens a wildcard pattern without a subscription. */
+    public Destination openPattern(String name) {
+        return patterns.open(name);
     }
 }

@@ -286,6 +286,36 @@ class MoveScenariosTest extends ShardScenario {
     }
 
     @Test
+    void historyOfAPatternWithoutSubscriptionsMovesToo() {
+        place("m.>", "c");
+        shards.set("topic://m.>", "retention.time", "1h");
+        subscribe("c", "m.*", "wildcard", 0).disconnect();
+        fill(TOPIC, "m.t", 3, new Draft());
+        SimulatedClient client = connect("main");
+        assertThat(ask(then -> client.unsubscribe("wildcard", then)).text()).isEmpty();
+        assertThat(state("c").patterns().find("m.*").retention().messages()).isEqualTo(3);
+        startDrain(0);
+        finishAndRemove();
+
+        assertThat(state("main").patterns().find("m.*").retention().messages()).isEqualTo(3);
+    }
+
+    @Test
+    void standaloneBrokerOnAShardsDataDeliversTheBatchThatWasLeaving() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 5, new Draft());
+        shards.broker("b").holdFlushes();
+        admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(0), false));
+        shards.advance(1_000);
+        assertThat(state("c").moves().outbox()).hasSize(1);
+        shards.crash("c");
+
+        var alone = new SimulatedBroker(shards.disk("c"), shards.clock, true, SimulatedBroker.SETTINGS);
+        alone.advance(1_000);
+        assertThat(alone.shard.state().find(false, "m.q").unsettledMessages()).isEqualTo(5);
+    }
+
+    @Test
     void mergedDeduplicationWindowsLoseNoRecentId() {
         shards.set("queue://m.q", "deduplication.window", "300");
         place("m.>", "main", "c");
