@@ -1,7 +1,11 @@
 package org.larchmq.broker.ownership;
 
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
@@ -11,6 +15,8 @@ import org.larchmq.broker.state.SubscriptionTerms;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Wildcards;
 import org.larchmq.routing.ListCodec;
 import org.larchmq.routing.Routes;
@@ -67,6 +73,35 @@ public record SubscriptionDefinition(
                 asked.groupStart(),
                 client.user(),
                 State.CREATING);
+    }
+
+    /** Looks a definition up in a full copy of the metadata. */
+    public static Optional<SubscriptionDefinition> find(Map<String, byte[]> records, SubscriptionName name) {
+        return Optional.ofNullable(records.get(PlacementUpdate.SUBSCRIPTIONS + name.key()))
+                .map(value -> decode(new ByteReader(ByteBuffer.wrap(value))));
+    }
+
+    /** Whether a shard's subscription of this name can follow this definition without being replaced. */
+    public boolean fits(Subscription local) {
+        return isGroup() ? topic.equals(local.destination().name()) : matches(of(local));
+    }
+
+    /** Describes the backlog that following this definition would discard, and the remedy. Only a restore leads to that. */
+    public Optional<String> conflictWith(Subscription local, String shard) {
+        if (fits(local) || local.unsettled() == 0) return Optional.empty();
+        String source = "'topic://" + local.destination().name() + "'";
+        return Optional.of("the durable " + name() + " has messages on shard '" + shard
+                + "', but the cluster defines it with another topic, selector or kind: save them with 'larchmq export',"
+                + " then run: larchmq destination purge " + source + " --subscription '" + terms.name() + "'"
+                + (terms.owner().isEmpty() ? "" : " --client '" + terms.owner() + "'") + " --shard " + shard);
+    }
+
+    /** Throws SUBSCRIPTION_CONFLICT if there is a {@link #conflictWith} a shard's subscription. */
+    public void requireNoConflict(@Nullable Subscription local, String shard) {
+        if (local == null) return;
+        conflictWith(local, shard).ifPresent(conflict -> {
+            throw new ProtocolException(ErrorCode.SUBSCRIPTION_CONFLICT, conflict);
+        });
     }
 
     public SubscriptionName name() {

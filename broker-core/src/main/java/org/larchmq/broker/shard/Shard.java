@@ -259,6 +259,7 @@ public final class Shard {
         LargeBodies bodies = new LargeBodies(log, state.logPins());
         this.door = new Door(rooms, sessions, bodies, admission.maxMessageBytes());
         long memoryBytes = settings.limits().memoryBudgetBytes();
+        sharding.registry().checkAdoptionWith(rooms.subscriptions()::conflictsWith);
         this.administration = () -> new Administrator(
                 rooms, sessions, dispatcher, door, timings, placement.admin(), missingSettings, memoryBytes);
     }

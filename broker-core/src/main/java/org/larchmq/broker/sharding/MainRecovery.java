@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
@@ -35,12 +36,18 @@ final class MainRecovery {
     /** By former store of main; only below feature level 3, where the log cannot hold them. */
     private final Map<Long, MergeBase> unloggedBases = new TreeMap<>();
 
+    private Function<Map<String, byte[]>, List<String>> findConflicts = copy -> List.of();
+
     MainRecovery(Foundation core, ShardNetwork network, ShardCalls calls, ClusterMetadata metadata) {
         this.core = core;
         this.records = core.state().metadata();
         this.network = network;
         this.calls = calls;
         this.metadata = metadata;
+    }
+
+    void checkAdoptionWith(Function<Map<String, byte[]>, List<String>> conflicts) {
+        findConflicts = conflicts;
     }
 
     /** Returns whether a shard has changes that main lacks, and begins to adopt them. The next poll repeats a failed attempt. */
@@ -165,6 +172,8 @@ final class MainRecovery {
             throw refusal("these shards are unreachable and may have newer metadata: " + String.join(", ", missing)
                     + "; start them, or add --force");
         }
+        List<String> conflicts = findConflicts.apply(newest.content().records());
+        if (!conflicts.isEmpty() && !force) throw refusal(String.join("; ", conflicts) + "; then repeat this command");
         adopt(newest, former, newest.entryFor(records).records());
     }
 

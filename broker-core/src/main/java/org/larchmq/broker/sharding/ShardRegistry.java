@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
@@ -73,6 +74,11 @@ public final class ShardRegistry {
     /** Sets the listener that runs on main after a shard is removed. It may write metadata. */
     public void onShardRemoved(Runnable listener) {
         shardRemoved = listener;
+    }
+
+    /** Sets what lists the conflicts between the data of a restored main and the records that it is about to adopt. */
+    public void checkAdoptionWith(Function<Map<String, byte[]>, List<String>> conflicts) {
+        recovery.checkAdoptionWith(conflicts);
     }
 
     /** Waits until some shards have committed a version, and reports those that have not done so in time. */
@@ -157,7 +163,7 @@ public final class ShardRegistry {
     /**
      * Accepts a restored store in place of a shard's previous one.
      *
-     * @param force whether main is replaced although some shards cannot be asked for their metadata
+     * @param force whether main is replaced although some shards cannot be asked for their metadata, or its data conflicts with it
      */
     public CompletableFuture<Void> replace(String name, boolean force) {
         if (name.equals(ShardInfo.MAIN) && directory.isMain())

@@ -78,6 +78,16 @@ public final class SubscriptionCoordinator {
         });
     }
 
+    /** Describes the local backlogs that conflict with the definitions in a full copy of the metadata. */
+    public List<String> conflictsWith(Map<String, byte[]> records) {
+        List<String> conflicts = subscriptions.durable().stream()
+                .flatMap(local -> SubscriptionDefinition.find(records, SubscriptionName.of(local))
+                        .flatMap(defined -> defined.conflictWith(local, ownership.self()))
+                        .stream())
+                .toList();
+        return ShardReport.ofObstacles(conflicts).obstacles();
+    }
+
     /** Resumes the transitions of an earlier leader. */
     public void begin() {
         ownership.definitions().forEach(definition -> resume(definition.name()));

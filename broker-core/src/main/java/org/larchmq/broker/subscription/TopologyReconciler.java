@@ -117,11 +117,9 @@ public final class TopologyReconciler {
         SubscriptionDefinition wanted = wantedHere(name);
         Subscription local = name.findIn(state);
         if (wanted != null && local != null && wanted.matches(SubscriptionDefinition.of(local))) return;
-        boolean changesInPlace = wanted != null
-                && wanted.isGroup()
-                && local != null
-                && local.destination().name().equals(wanted.topic());
-        if (local != null && !changesInPlace && (wanted != null || isObsolete(local)))
+        SubscriptionDefinition defined = ownership.definition(name);
+        if (defined != null && defined.state() != State.DELETING) defined.requireNoConflict(local, ownership.self());
+        if (local != null && (wanted == null ? isObsolete(local) : !wanted.fits(local)))
             topology.subscriptions().unsubscribe(name.owner(), name.name());
         if (wanted != null) topology.createSubscription(wanted);
     }

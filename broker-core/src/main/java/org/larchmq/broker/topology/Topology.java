@@ -101,8 +101,10 @@ public final class Topology {
         SubscriptionDefinition wanted = SubscriptionDefinition.of(client, request.source(), request.terms());
         SubscriptionDefinition defined = ownership.definition(wanted.name());
         if (defined == null && wanted.isOnlyOnMain(ownership.routes())) return;
-        if (defined != null && defined.state() == SubscriptionDefinition.State.ACTIVE && defined.matches(wanted))
+        if (defined != null && defined.state() == SubscriptionDefinition.State.ACTIVE && defined.matches(wanted)) {
+            defined.requireNoConflict(defined.name().findIn(state), ownership.self());
             return;
+        }
         throw new ProtocolException(
                 ErrorCode.SUBSCRIPTION_UNKNOWN,
                 "the durable " + wanted.name()

@@ -1,7 +1,9 @@
 package org.larchmq.broker.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.message.DestinationKind.QUEUE;
+import static org.larchmq.message.DestinationKind.TOPIC;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -9,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.shard.Draft;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedDisk;
 
 class ClusterRestoreTest extends ShardScenario {
@@ -84,6 +87,45 @@ class ClusterRestoreTest extends ShardScenario {
 
         assertThat(shards.routes().route("q").owners()).containsExactly("b");
         assertThat(state("b").settings().values().get("queue://q")).containsEntry("redelivery.maxDeliveries", "20");
+    }
+
+    @Test
+    void aBacklogUnderAnotherDefinitionPreventsTheReplacement() {
+        subscribeOnEmptyMain("t");
+
+        assertThatThrownBy(() -> shards.replace("main", false)).hasMessageContainingAll("'audit'", "larchmq export");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"t", "other"})
+    void aBacklogUnderAnotherDefinitionSurvivesAForcedReplacement(String topic) {
+        subscribeOnEmptyMain(topic);
+
+        shards.replace("main", true);
+
+        assertThat(subscribeOnMain("t", "a = 1")).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
+        assertThat(state("main").findSubscription(true, "", "audit").unsettled())
+                .isEqualTo(1);
+    }
+
+    private void subscribeOnEmptyMain(String topic) {
+        place("t", "main", "b");
+        define("t", "a = 1");
+        shards.network.isolate("main");
+        shards.loseDisk("main");
+        shards.start("main");
+        shards.advance(100);
+        assertThat(subscribeOnMain(topic, "")).isEqualTo(ErrorCode.OK);
+        store("main", TOPIC, topic, new Draft());
+        shards.network.heal();
+        shards.advance(1_000);
+    }
+
+    private ErrorCode subscribeOnMain(String topic, String selector) {
+        var client = connect("main");
+        var reply = ask(then -> client.subscribe(1, topic, "audit", SHARED_DURABLE, selector, 10, then));
+        client.disconnect();
+        return reply.code();
     }
 
     private void restoreOnlyMain(SimulatedDisk backup) {
