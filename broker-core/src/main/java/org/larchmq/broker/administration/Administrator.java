@@ -14,6 +14,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.placement.PlacementAdmin;
+import org.larchmq.broker.placement.UnreachableData;
 import org.larchmq.broker.policy.MissingSettings;
 import org.larchmq.broker.query.Ages;
 import org.larchmq.broker.query.BranchListing;
@@ -61,6 +62,7 @@ public final class Administrator {
     private final KeyAdministration keys;
     private final Changes changes;
     private final PlacementAdmin placement;
+    private final UnreachableData unreachableData;
     private final MissingSettings missingSettings;
     private final long memoryLimitBytes;
 
@@ -77,6 +79,7 @@ public final class Administrator {
         this.shard = rooms.shard();
         this.timings = timings;
         this.placement = placement;
+        this.unreachableData = new UnreachableData(rooms, dispatcher);
         this.missingSettings = missingSettings;
         this.memoryLimitBytes = memoryLimitBytes;
         Slices slices = new Slices(shard);
@@ -139,6 +142,11 @@ public final class Administrator {
 
     public PlacementAdmin placement() {
         return placement;
+    }
+
+    /** Describes the messages on this shard that no route reaches, with remedies. */
+    public List<String> unreachableData() {
+        return unreachableData.describe();
     }
 
     public Changes changes() {

@@ -6,6 +6,7 @@ import static org.larchmq.message.DestinationKind.QUEUE;
 import static org.larchmq.message.DestinationKind.TOPIC;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +107,49 @@ class ClusterRestoreTest extends ShardScenario {
         assertThat(subscribeOnMain("t", "a = 1")).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
         assertThat(state("main").findSubscription(true, "", "audit").unsettled())
                 .isEqualTo(1);
+        assertThat(unreachableOn("main")).singleElement().asString().contains("larchmq destination purge");
+    }
+
+    @Test
+    void messagesOfAPrunedPartitionAreReportedUntilItIsPlacedThereAgain() {
+        place("q", "b");
+        store("b", QUEUE, "q", new Draft());
+        SimulatedDisk backup = shards.backUp("b");
+        drain("b", "q");
+        place("q", "c");
+        admin(admin -> admin.prune("q", false));
+        shards.restore("b", backup);
+        shards.replace("b", false);
+        assertThat(unreachableOn("b")).singleElement().asString().contains("placement set 'q' --shards b");
+
+        place("q", "b");
+
+        assertThat(unreachableOn("b")).isEmpty();
+        assertThat(consume("b", "q").deliveries).hasSize(1);
+    }
+
+    @Test
+    void theBacklogOfADeletedSubscriptionIsReportedUntilItIsDefinedAgain() {
+        place("t", "b");
+        define("t", "");
+        store("b", TOPIC, "t", new Draft());
+        SimulatedDisk backup = shards.backUp("b");
+        shards.await(shards.broker("main")
+                .shard
+                .administrator()
+                .submit(admin -> admin.changes().unsubscribe("", "audit", false)));
+        shards.restore("b", backup);
+        shards.replace("b", false);
+        assertThat(unreachableOn("b")).singleElement().asString().contains("larchmq subscription create");
+
+        define("t", "");
+
+        assertThat(unreachableOn("b")).isEmpty();
+        assertThat(state("b").findSubscription(true, "", "audit").unsettled()).isEqualTo(1);
+    }
+
+    private List<String> unreachableOn(String shard) {
+        return shards.broker(shard).shard.administrator().unreachableData();
     }
 
     private void subscribeOnEmptyMain(String topic) {

@@ -22,8 +22,13 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
     /** A leader change leaves transactions in doubt for less than this. */
     private static final long IN_DOUBT_WARNING_SECONDS = 30;
 
-    /** Work that waits for other shards. */
-    public record Pending(List<String> changingRules, int heldPartitions, int inDoubt, long oldestInDoubtSeconds) {}
+    /** Work that waits for other shards or for an operator. */
+    public record Pending(
+            List<String> changingRules,
+            int heldPartitions,
+            int inDoubt,
+            long oldestInDoubtSeconds,
+            List<String> unreachableData) {}
 
     /** Empty with one shard. */
     static Optional<ShardHealth> read(Inspection broker) {
@@ -46,7 +51,8 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
                         .toList(),
                 shard.placement().heldPartitions(),
                 inDoubt.size(),
-                inDoubt.stream().mapToLong(TransactionView::ageSeconds).max().orElse(0));
+                inDoubt.stream().mapToLong(TransactionView::ageSeconds).max().orElse(0),
+                shard.unreachableData());
     }
 
     /** The metadata versions that a shard lacks; 0 if it has reported none. */
@@ -77,6 +83,24 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
                 : "differs from main in " + String.join(", ", shard.differingSettings());
     }
 
+    /** Unreachable data has no check of its own, because a broker of release 0.3 cannot merge checks that it does not know. */
+    private static Check placementCheck(Pending work) {
+        List<String> problems = new ArrayList<>();
+        if (!work.unreachableData().isEmpty())
+            problems.add("No route reaches some messages: " + String.join("; ", work.unreachableData()));
+        if (!work.changingRules().isEmpty())
+            problems.add("The placement of " + String.join(", ", work.changingRules()) + " is changing, and holds back "
+                    + Words.count(work.heldPartitions(), "partition") + " here");
+        return Check.of(
+                Check.Name.PLACEMENT,
+                !problems.isEmpty(),
+                false,
+                problems.isEmpty() ? "No placement is changing" : String.join("; ", problems),
+                work.unreachableData().isEmpty()
+                        ? "See what it waits for with 'larchmq placement show'"
+                        : "Run the listed commands, or discard the messages with 'larchmq destination purge' and --shard");
+    }
+
     /** None is critical: a probe must not take this broker out of service for another shard's failure. */
     List<Check> checks() {
         if (pending.isEmpty()) return List.of();
@@ -85,7 +109,6 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
         for (ShardStatus each : shards)
             if (!problem(each).isEmpty()) problems.add("'" + each.shard().name() + "' " + problem(each));
         if (metadataLag() > 0) problems.add("'" + name + "' lacks " + Words.count(metadataLag(), "metadata version"));
-        boolean isChanging = !work.changingRules().isEmpty();
         return List.of(
                 Check.of(
                         Check.Name.SHARDS,
@@ -95,16 +118,7 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
                                 ? "All " + shards.size() + " shards have a leader"
                                 : String.join("; ", problems),
                         "See 'larchmq shard list'"),
-                Check.of(
-                        Check.Name.PLACEMENT,
-                        isChanging,
-                        false,
-                        isChanging
-                                ? "The placement of " + String.join(", ", work.changingRules())
-                                        + " is changing, and holds back "
-                                        + Words.count(work.heldPartitions(), "partition") + " here"
-                                : "No placement is changing",
-                        "See what it waits for with 'larchmq placement show'"),
+                placementCheck(work),
                 Check.of(
                         Check.Name.TRANSACTIONS,
                         work.oldestInDoubtSeconds() > IN_DOUBT_WARNING_SECONDS,

@@ -166,7 +166,7 @@ class MetricsTest {
                         "main",
                         List.of(new ShardStatus(
                                 new ShardInfo("b", 1, List.of()), Optional.empty(), 1, List.of(), false)),
-                        Optional.of(new ShardHealth.Pending(List.of("orders"), 1, 1, 60)))),
+                        Optional.of(new ShardHealth.Pending(List.of("orders"), 1, 1, 60, List.of())))),
                 Optional.empty());
         assertThat(Checks.of(reading, new AdminSettings.Thresholds(10, 10, 10)))
                 .allMatch(check ->
