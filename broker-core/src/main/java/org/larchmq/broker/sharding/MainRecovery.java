@@ -173,7 +173,9 @@ final class MainRecovery {
                     + "; start them, or add --force");
         }
         List<String> conflicts = findConflicts.apply(newest.content().records());
-        if (!conflicts.isEmpty() && !force) throw refusal(String.join("; ", conflicts) + "; then repeat this command");
+        if (!conflicts.isEmpty() && !force)
+            throw refusal("its backlogs conflict with the newest metadata; " + String.join("; ", conflicts)
+                    + "; then repeat this command");
         adopt(newest, former, newest.entryFor(records).records());
     }
 
