@@ -3624,7 +3624,7 @@ paths:
                   type: string
                   maxLength: 32
                 force:
-                  description: Replace main although some shards cannot be asked for newer metadata.
+                  description: Replace main although some shards cannot be asked for newer metadata, or a backlog conflicts.
                   type: boolean
   /api/v1/placement/list:
     get:

@@ -52,8 +52,8 @@ public final class ShardOperations {
             .optional();
     private static final Parameter<Boolean> ABANDON =
             Parameter.flag("force", "Abandon the data of an unreachable shard whose drain has been started.");
-    private static final Parameter<Boolean> WITHOUT_ALL =
-            Parameter.flag("force", "Replace main although some shards cannot be asked for newer metadata.");
+    private static final Parameter<Boolean> WITHOUT_ALL = Parameter.flag(
+            "force", "Replace main although some shards cannot be asked for newer metadata, or a backlog conflicts.");
 
     /** How a rule spreads its destinations. */
     public enum Spread {
