@@ -88,6 +88,12 @@ public final class SessionRoutes {
         }
     }
 
+    /** @deprecated its client must open a destination again when that returns to this shard */
+    @Deprecated
+    public SessionRoutes(Ownership ownership, SessionOutput output) {
+        this(ownership, output, (kind, name) -> null);
+    }
+
     public SessionRoutes(Ownership ownership, SessionOutput output, Reopener reopener) {
         this.reopener = reopener;
         this.ownership = ownership;

@@ -28,7 +28,13 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
             int heldPartitions,
             int inDoubt,
             long oldestInDoubtSeconds,
-            List<String> unreachableData) {}
+            List<String> unreachableData) {
+        /** @deprecated it reports no unreachable data */
+        @Deprecated
+        public Pending(List<String> changingRules, int heldPartitions, int inDoubt, long oldestInDoubtSeconds) {
+            this(changingRules, heldPartitions, inDoubt, oldestInDoubtSeconds, List.of());
+        }
+    }
 
     /** Empty with one shard. */
     static Optional<ShardHealth> read(Inspection broker) {
