@@ -1,6 +1,6 @@
 /**
  * Maps destinations and message groups to shards. Brokers and clients share this model, so both compute the same answer.
  *
- * <p>All types are immutable. Start reading at {@link org.larchmq.routing.Routes}.
+ * <p>Nothing here does I/O, and types are immutable unless they say otherwise. Start reading at {@link org.larchmq.routing.Routes}.
  */
 package org.larchmq.routing;

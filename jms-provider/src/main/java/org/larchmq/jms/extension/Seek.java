@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.message.ExtensionProperties;
+import org.larchmq.routing.SeekPosition;
 
 /**
  * Rewinds a queue or durable subscription, so that retained messages are delivered again, with JMSRedelivered set. Pending
@@ -60,12 +61,12 @@ public final class Seek {
 
     /** Replays all retained messages. */
     public Result toBeginning() {
-        return run(ShardedSeek.BEGINNING);
+        return run(new SeekPosition.Beginning());
     }
 
     /** Replays from the first message that the broker stored, or that became due, at or after an instant. */
     public Result to(Instant instant) {
-        return run(Long.toString(ExtensionProperties.millis(instant)));
+        return run(new SeekPosition.AtTime(ExtensionProperties.millis(instant)));
     }
 
     /** Replays from a message, inclusive, and from its time in the other priorities. */
@@ -74,10 +75,10 @@ public final class Seek {
             throw Unchecked.of(JmsErrors.illegalArgument(
                     "'" + messageId + "' is not a JMSMessageID; pass what getJMSMessageID() returns"));
         }
-        return run(messageId);
+        return run(new SeekPosition.AtMessage(messageId));
     }
 
-    private Result run(String position) {
+    private Result run(SeekPosition position) {
         return extensions.with(access -> new ShardedSeek(access, target, disconnect).run(position, dryRun));
     }
 }
