@@ -355,7 +355,7 @@ public final class Consumer implements Taker {
                 && creditBytes > 0
                 && held.size() < maxHeld
                 && link.isWritable()
-                && (feed == null || !feed.handOver().halt().isOn());
+                && (feed == null || (!feed.handOver().halt().isOn() && feed.serves(this)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.larchmq.broker.delivery;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.loop.Earnings;
@@ -39,6 +40,7 @@ public final class Feed {
     /** Null when the subscription takes every message. */
     private SubscriptionSweep sweep;
 
+    private Set<String> servedSelectors = Set.of();
     private int turn;
     private boolean inReadyList;
     private boolean wasCutShort;
@@ -146,6 +148,19 @@ public final class Feed {
 
     public boolean hasOnlySelectiveConsumers() {
         return consumers.size() == scan.consumers();
+    }
+
+    Set<String> selectors() {
+        return scan.selectors();
+    }
+
+    /** Restricts deliveries to the consumers with these selectors. An empty set lifts the restriction. */
+    void serveOnly(Set<String> selectors) {
+        servedSelectors = selectors;
+    }
+
+    boolean serves(Consumer consumer) {
+        return servedSelectors.isEmpty() || servedSelectors.contains(consumer.selectorText());
     }
 
     public boolean hasParkedGroups() {
@@ -381,9 +396,9 @@ public final class Feed {
         return new Reclaims(this, dispatcher).reclaim(consumer, sequence);
     }
 
-    /** Whether nothing may be delivered for now. */
-    boolean isHalted() {
-        return returnsOwed > 0 || handOver.halt().isOn() || dispatcher.pauses().holdsBack(this);
+    /** Whether nothing may be delivered to a consumer for now. */
+    boolean isHalted(Consumer consumer) {
+        return returnsOwed > 0 || handOver.halt().isOn() || dispatcher.pauses().holdsBack(this) || !serves(consumer);
     }
 
     /** Records in the trace that the application gets a delivery. */

@@ -2,6 +2,8 @@ package org.larchmq.broker.delivery;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
@@ -12,6 +14,7 @@ public final class Pauses {
     private final Map<Subscription, Feed> heldBack = new LinkedHashMap<>();
 
     private Predicate<Subscription> isHeld = subscription -> false;
+    private BiFunction<Subscription, Set<String>, Set<String>> exemption = (queue, selectors) -> Set.of();
 
     Pauses(RedeliveryRules rules) {
         this.rules = rules;
@@ -22,15 +25,27 @@ public final class Pauses {
         isHeld = condition;
     }
 
+    /** Sets the function that picks, from the selectors of a held queue's consumers, those that need not wait. */
+    public void exemptSelectors(BiFunction<Subscription, Set<String>, Set<String>> picker) {
+        exemption = picker;
+    }
+
     /** @param subscription null for a reader that has none */
     public boolean holdsBack(Destination destination, Subscription subscription) {
         return rules.isPaused(destination) || subscription != null && isHeld.test(subscription);
     }
 
+    /** Whether all consumers of a feed must wait. If only some must, it tells the feed which. */
     boolean holdsBack(Feed feed) {
-        if (!holdsBack(feed.subscription().destination(), feed.subscription())) return false;
-        if (!feed.subscription().isGone()) heldBack.put(feed.subscription(), feed);
-        return true;
+        Subscription subscription = feed.subscription();
+        feed.serveOnly(Set.of());
+        if (!holdsBack(subscription.destination(), subscription)) return false;
+        if (subscription.isGone()) return true;
+        heldBack.put(subscription, feed);
+        if (rules.isPaused(subscription.destination()) || feed.selectors().isEmpty()) return true;
+        Set<String> exempt = exemption.apply(subscription, feed.selectors());
+        feed.serveOnly(exempt);
+        return exempt.isEmpty();
     }
 
     void forget(Feed feed) {

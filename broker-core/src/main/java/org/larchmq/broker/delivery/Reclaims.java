@@ -25,8 +25,10 @@ final class Reclaims {
         // without a prefetch the message takes its normal turn, and another consumer may get it
         if (consumer.isClosed() || feed.subscription().isGone() || held.size() == 0) return Answer.Fact.NOT_RECLAIMED;
         long place = held.released().placeOf(sequence);
-        if (place == ReleasedDeliveries.UNKNOWN || held.isHeld(sequence) || feed.isHalted() || consumer.isFull())
-            return Answer.Fact.RETURN_PREFETCH;
+        if (place == ReleasedDeliveries.UNKNOWN
+                || held.isHeld(sequence)
+                || feed.isHalted(consumer)
+                || consumer.isFull()) return Answer.Fact.RETURN_PREFETCH;
 
         Handout handout = feed.handouts().of(Place.priority(place), Place.inMemory(place));
         long offset = Place.queueOffset(place);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
@@ -94,6 +95,10 @@ final class SelectiveScan {
     /** Open consumers with selectors. */
     int consumers() {
         return consumers;
+    }
+
+    Set<String> selectors() {
+        return bySelector.keySet();
     }
 
     /** By selector; read-only. */
