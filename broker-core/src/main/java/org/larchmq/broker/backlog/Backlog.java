@@ -195,6 +195,12 @@ public final class Backlog {
         return count == 0 || (count < limits.messages() && bytesOf(subscription) + sizeOf(message) <= limits.bytes());
     }
 
+    /** The size of the largest backlog among the subscriptions, if there is a {@code limit.bytes}. */
+    public long measureBytes() {
+        measure(null, "");
+        return bytes;
+    }
+
     /** Says why {@link #admit} has refused a message. */
     public String whyFull() {
         return describeLimit()

@@ -10,18 +10,27 @@ import org.larchmq.routing.Routes;
 
 /**
  * The operator's order to move stored messages to their owners. A cluster has at most one. Layout: id 8, pattern name, drained
- * name, sources, changes, rate 4.
+ * name, sources, changes, rate 4, reversed rules.
  *
  * @param id the metadata version that started it
  * @param drained the shard that is being drained, or empty
  * @param sources the shards whose messages under the pattern move
  * @param changes the patterns of the rules whose ordered messages move before their switch
  * @param rate messages per second and source; 0 for no limit
+ * @param reversed changes that had switched without their messages. This order takes their slots and newer messages back to the
+ *     old owners, and the next one repeats them with all messages.
  */
 @NullMarked
-public record MoveOrder(long id, String pattern, String drained, List<String> sources, List<String> changes, int rate) {
+public record MoveOrder(
+        long id,
+        String pattern,
+        String drained,
+        List<String> sources,
+        List<String> changes,
+        int rate,
+        List<PlacementRule> reversed) {
     public MoveOrder withRate(int newRate) {
-        return new MoveOrder(id, pattern, drained, sources, changes, newRate);
+        return new MoveOrder(id, pattern, drained, sources, changes, newRate, reversed);
     }
 
     /** The rules among {@link #changes} that are still changing. */
@@ -32,6 +41,13 @@ public record MoveOrder(long id, String pattern, String drained, List<String> so
                 .toList();
     }
 
+    /** The rules among {@link #reversed} whose slots have not returned yet. */
+    public List<PlacementRule> reversing(Routes routes) {
+        return reversed.stream()
+                .filter(rule -> routes.ruleFor(rule.pattern()).awaitsSwitch())
+                .toList();
+    }
+
     public String subject() {
         return drained.isEmpty() ? "'" + pattern + "'" : "shard '" + drained + "'";
     }
@@ -39,7 +55,7 @@ public record MoveOrder(long id, String pattern, String drained, List<String> so
     void encode(ByteWriter out) {
         ListCodec.writeNames(out.putLong(id).putShortString(pattern).putShortString(drained), sources);
         ListCodec.writeNames(out, changes);
-        out.putInt(rate);
+        ListCodec.write(out.putInt(rate), reversed, PlacementRule::encode);
     }
 
     static MoveOrder decode(ByteReader in) {
@@ -49,6 +65,7 @@ public record MoveOrder(long id, String pattern, String drained, List<String> so
                 in.getShortString(),
                 ListCodec.readNames(in),
                 ListCodec.readNames(in),
-                in.getInt());
+                in.getInt(),
+                ListCodec.read(in, PlacementRule::decode));
     }
 }

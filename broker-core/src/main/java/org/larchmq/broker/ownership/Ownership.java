@@ -110,7 +110,15 @@ public final class Ownership {
     /** Whether the change of a rule takes its ordered messages along, so that the new owners hold nothing back. */
     public boolean movesMessages(PlacementRule rule) {
         MoveOrder order = move();
-        return order != null && order.changes().contains(rule.pattern());
+        return order != null
+                && order.changes().contains(rule.pattern())
+                && !order.reversed().contains(rule);
+    }
+
+    /** The routes that decide which partitions are held back. A change keeps its holds while a move reverses it. */
+    public Routes holdingRoutes() {
+        MoveOrder order = move();
+        return order == null || order.reversed().isEmpty() ? routes : routes.with(order.reversing(routes));
     }
 
     /** The version that the next {@link #update} gets. */

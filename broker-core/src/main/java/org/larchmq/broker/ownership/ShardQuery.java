@@ -41,7 +41,11 @@ public record ShardQuery(Kind kind, String subject, List<PlacementRule> proposed
         /** Has the shard moved what must precede the next phase of a rule; without a subject, all that it has to move? */
         MOVED,
         /** Which messages could a move of a pattern concern? */
-        MOVABLE
+        MOVABLE,
+        /** How full are the destinations of a pattern that drop messages, and do the proposed rules still wait for transactions? */
+        MOVE_CHECK,
+        /** Does a selector match any message that a queue has from before its seal? */
+        SELECTED
     }
 
     public ShardQuery(Kind kind, String subject) {

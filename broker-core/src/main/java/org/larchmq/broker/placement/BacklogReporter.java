@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
 import org.larchmq.broker.ownership.Ownership;
@@ -41,8 +42,9 @@ final class BacklogReporter {
     }
 
     void routesChanged() {
-        List<PlacementRule> sealed =
-                ownership.routes().rules().stream().filter(this::isSealed).toList();
+        List<PlacementRule> sealed = ownership.holdingRoutes().rules().stream()
+                .filter(this::isSealed)
+                .toList();
         backlogs.keySet().retainAll(sealed.stream().map(Seal::of).collect(Collectors.toSet()));
         sealed.forEach(this::backlogOf);
     }
@@ -52,7 +54,7 @@ final class BacklogReporter {
     }
 
     private SealedBacklog backlogOf(PlacementRule rule) {
-        return backlogs.computeIfAbsent(Seal.of(rule), absent -> snapshot(ownership.routes(), List.of(rule)));
+        return backlogs.computeIfAbsent(Seal.of(rule), absent -> snapshot(ownership.holdingRoutes(), List.of(rule)));
     }
 
     private SealedBacklog snapshot(Routes routes, List<PlacementRule> rules) {
@@ -65,7 +67,7 @@ final class BacklogReporter {
 
     /** Answers {@link ShardQuery.Kind#BACKLOG}; for proposed rules, as if they were sealed now. */
     void answer(ShardQuery query, Consumer<ShardReport> reply) {
-        Routes routes = ownership.routes();
+        Routes routes = ownership.holdingRoutes();
         if (!query.proposed().isEmpty())
             reply.accept(report(snapshot(routes.with(query.proposed()), query.proposed())));
         else
@@ -73,6 +75,25 @@ final class BacklogReporter {
                     .filter(this::isSealed)
                     .map(rule -> report(backlogOf(rule)))
                     .orElse(ShardReport.CLEAR));
+    }
+
+    /** Names the destinations that may still get messages from before the seals of some rules. */
+    ShardReport undecided(List<PlacementRule> rules) {
+        return ShardReport.ofObstacles(rules.stream()
+                .flatMap(rule -> Stream.ofNullable(backlogs.get(Seal.of(rule))))
+                .flatMap(backlog -> backlog.undecided().stream())
+                .map(destination -> destination + " waits until " + DECIDED)
+                .toList());
+    }
+
+    /** Returns null if no change has sealed the destination's rule. */
+    @Nullable
+    SealedBacklog backlogOf(String destination) {
+        Routes routes = ownership.holdingRoutes();
+        return routes.rule(routes.route(destination).rule().pattern())
+                .filter(this::isSealed)
+                .map(this::backlogOf)
+                .orElse(null);
     }
 
     private ShardReport report(SealedBacklog backlog) {

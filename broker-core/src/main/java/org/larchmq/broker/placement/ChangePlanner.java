@@ -110,8 +110,9 @@ final class ChangePlanner {
         PlacementRule rule = require(pattern);
         if (!rule.isChanging()) throw refusal("'" + pattern + "' is not changing");
         if (rule.phase() == Phase.RELEASING)
-            throw refusal("the new owners of '" + pattern
-                    + "' already store messages; wait for the change to finish, or run 'larchmq placement release'");
+            throw refusal(
+                    "the new owners of '" + pattern
+                            + "' already store messages; wait for the change to finish, repeat its command with --move, or run 'larchmq placement release'");
         if (!routes.shardNames().containsAll(rule.from().shards()))
             throw refusal(
                     "an old owner of '" + pattern + "' was removed, so the change has to finish; if a new owner is"

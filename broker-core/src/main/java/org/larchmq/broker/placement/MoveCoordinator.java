@@ -2,6 +2,8 @@ package org.larchmq.broker.placement;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -50,13 +52,22 @@ final class MoveCoordinator {
                     + " 'larchmq move show', or run 'larchmq move stop'");
     }
 
-    /** Returns the order for a command with its new rules. Repeating the running command only changes the rate. */
-    MoveOrder plan(String pattern, String drained, List<PlacementRule> rules, int rate) {
+    /** An order, and the rules that are written with it. */
+    record Plan(MoveOrder order, List<PlacementRule> rules) {}
+
+    /** The routes that the operator has asked for. They differ from the current ones while a change is reversed. */
+    Routes intendedRoutes() {
+        MoveOrder order = ownership.move();
+        return order == null ? ownership.routes() : ownership.routes().with(order.reversed());
+    }
+
+    /** Plans a command with its new rules. Repeating the running command only changes the rate. */
+    Plan plan(String pattern, String drained, List<PlacementRule> rules, int rate) {
         MoveOrder running = ownership.move();
         if (running != null
                 && rules.isEmpty()
                 && running.pattern().equals(pattern)
-                && running.drained().equals(drained)) return running.withRate(rate);
+                && running.drained().equals(drained)) return new Plan(running.withRate(rate), rules);
         requireNone();
         core.journal().require(FeatureLevel.V3, "moving messages");
         sharding.registry().requireFeatureLevel("moving messages", FeatureLevel.V3);
@@ -65,14 +76,12 @@ final class MoveCoordinator {
                 .filter(rule -> rule.isChanging() && RulePatterns.covers(pattern, rule.pattern()))
                 .toList();
         if (!changing.contains(next.ruleFor(pattern))) ChangePlanner.requireStable(next.ruleFor(pattern));
+        List<PlacementRule> written = new ArrayList<>(rules);
         for (PlacementRule rule : changing) {
             if (!drained.isEmpty()
                     ? !rule.from().shards().contains(drained) && !rules.contains(rule)
                     : !rule.pattern().equals(pattern)) ChangePlanner.requireStable(rule);
-            if (rule.phase() != PlacementRule.Phase.PREPARING)
-                throw ChangePlanner.refusal(
-                        "the change of '" + rule.pattern() + "' has gone too far to move its backlog in order; consume"
-                                + " that, or give up its order with 'larchmq placement release', and then repeat this command");
+            if (rule.phase() != PlacementRule.Phase.PREPARING) written.add(rewind(rule));
         }
         PlacementRule own = next.ruleFor(pattern);
         List<String> sources = drained.isEmpty()
@@ -80,37 +89,91 @@ final class MoveCoordinator {
                         .distinct()
                         .toList()
                 : List.of(drained);
-        return new MoveOrder(
-                ownership.nextVersion(),
-                pattern,
-                drained,
-                sources,
-                changing.stream().map(PlacementRule::pattern).toList(),
-                rate);
+        List<PlacementRule> reversed =
+                changing.stream().filter(rule -> !rule.awaitsSwitch()).toList();
+        return new Plan(
+                new MoveOrder(ownership.nextVersion(), pattern, drained, sources, patterns(changing), rate, reversed),
+                written);
     }
 
-    /** Names what a move cannot keep. */
-    List<String> warnings(MoveOrder order, List<PlacementRule> rules) {
+    /** Messages can only be appended, so the newer ones of a change that has switched must first join the older ones. */
+    private PlacementRule rewind(PlacementRule rule) {
+        if (rule.awaitsSwitch()) return rule.restart(rule.to(), rule.intent(), ownership.nextVersion());
+        if (!ownership.routes().shardNames().containsAll(rule.from().shards())) ChangePlanner.requireStable(rule);
+        return rule.prepare(rule.pattern(), rule.from(), PlacementRule.Intent.UPDATE, ownership.nextVersion());
+    }
+
+    private static List<String> patterns(List<PlacementRule> rules) {
+        return rules.stream().map(PlacementRule::pattern).toList();
+    }
+
+    /** Names what a move does besides moving, and what it cannot keep. */
+    List<String> warnings(Plan plan) {
         List<String> warnings = new ArrayList<>();
-        for (PlacementRule rule : order.changing(ownership.routes().with(rules))) {
-            if (rule.to().by() == SlotTable.By.KEY && rule.to().shards().size() > 1)
-                warnings.add("'" + rule.pattern()
-                        + "': a session's new messages without a JMSXGroupID can overtake its stored ones");
-        }
+        for (PlacementRule rule : plan.order.reversed())
+            warnings.add("'" + rule.pattern() + "' has already switched, so its newer messages first return to "
+                    + rule.from() + ", to keep their order");
+        Stream.concat(plan.order.changing(ownership.routes().with(plan.rules)).stream(), plan.order.reversed().stream())
+                .filter(rule ->
+                        rule.to().by() == SlotTable.By.KEY && rule.to().shards().size() > 1)
+                .map(rule -> "'" + rule.pattern()
+                        + "': a session's new messages without a JMSXGroupID can overtake its stored ones")
+                .distinct()
+                .forEach(warnings::add);
         warnings.add("moved messages get new RocketMQ offsets, so broadcasting and pull consumers read them again");
-        warnings.add("limits and retention.size count per shard; raise them if merged partitions could exceed them");
         return warnings;
     }
 
     /** The future owners have messages by now, so they must stay readable even if their change is cancelled. */
     void stop(MoveOrder order) {
-        changes.write(
-                order.changing(ownership.routes()).stream()
-                        .filter(PlacementRule::awaitsSwitch)
-                        .map(rule -> rule.withFormer(rule.former().after(rule.to(), rule.from())))
-                        .toList(),
-                ownership.update().removeMove());
+        Routes routes = ownership.routes();
+        Map<String, PlacementRule> rules = new TreeMap<>();
+        for (PlacementRule rule : order.changing(routes))
+            if (rule.awaitsSwitch())
+                rules.put(rule.pattern(), rule.withFormer(rule.former().after(rule.to(), rule.from())));
+        for (PlacementRule original : order.reversed())
+            rules.put(original.pattern(), reinstate(original, routes.ruleFor(original.pattern())));
+        changes.write(List.copyOf(rules.values()), ownership.update().removeMove());
         LOG.info("The move of the messages of {} was stopped", order.subject());
+    }
+
+    /** Continues a reversed change where it was, or starts it again if its slots have returned. */
+    private PlacementRule reinstate(PlacementRule original, PlacementRule now) {
+        long version = ownership.nextVersion();
+        String pattern = original.pattern();
+        if (now.awaitsSwitch())
+            return new PlacementRule(
+                    pattern,
+                    version,
+                    now.fence(),
+                    original.phase(),
+                    original.intent(),
+                    original.from(),
+                    original.to(),
+                    now.former());
+        // the enclosing rule may have changed, so a cancellation must not unset this one
+        var intent = original.intent() == PlacementRule.Intent.CREATE ? PlacementRule.Intent.UPDATE : original.intent();
+        return (now.isChanging() ? now.advance(version) : now).prepare(pattern, original.to(), intent, version);
+    }
+
+    private void finish(MoveOrder order) {
+        if (order.reversed().isEmpty()) {
+            ownership.update().removeMove().write();
+            LOG.info("The messages of {} have moved", order.subject());
+            return;
+        }
+        List<PlacementRule> rules = order.reversed().stream()
+                .map(original -> reinstate(original, ownership.routes().ruleFor(original.pattern())))
+                .toList();
+        var forward = new MoveOrder(
+                ownership.nextVersion(),
+                order.pattern(),
+                order.drained(),
+                order.sources(),
+                patterns(rules),
+                order.rate(),
+                List.of());
+        changes.write(rules, ownership.update().put(forward));
     }
 
     /** Reports what a move is doing or waiting for. Works on any shard. */
@@ -138,10 +201,7 @@ final class MoveCoordinator {
             return;
         }
         check(order, report -> {
-            if (report.isClear()
-                    && order.equals(ownership.move())
-                    && Retries.attempt(ownership.update().removeMove()::write).isEmpty())
-                LOG.info("The messages of {} have moved", order.subject());
+            if (report.isClear() && order.equals(ownership.move())) Retries.attempt(() -> finish(order));
             core.cycle().runLater(Retries.MAX_DELAY_MILLIS, this::poll);
         });
     }

@@ -76,7 +76,8 @@ final class MoveTargets {
         if (isBeforeSwitch())
             return awaitingSwitch.stream()
                     .anyMatch(pattern -> Partitions.givesSlots(self, routes, pattern, destination));
-        return order.sources().contains(self)
+        return order.reversed().isEmpty()
+                && order.sources().contains(self)
                 && (destination.isPattern()
                         || followsOrigin(routes, destination)
                         || !route(destination.name()).finalOwners().equals(List.of(self)));

@@ -24,6 +24,7 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.PlacementRule.Phase;
 import org.larchmq.routing.Route;
+import org.larchmq.routing.Routes;
 import org.larchmq.routing.RulePatterns;
 
 /**
@@ -41,6 +42,7 @@ final class PartitionHolds {
     private final ShardQueries queries;
     private final Pauses pauses;
     private final Map<Seal, IncomingChange> changes = new LinkedHashMap<>();
+    private Routes routes;
 
     PartitionHolds(
             Foundation core, Ownership ownership, DestinationPolicy policy, ShardQueries queries, Pauses pauses) {
@@ -50,6 +52,7 @@ final class PartitionHolds {
         this.policy = policy;
         this.queries = queries;
         this.pauses = pauses;
+        this.routes = ownership.holdingRoutes();
     }
 
     boolean isHeld(Subscription subscription) {
@@ -59,6 +62,13 @@ final class PartitionHolds {
                 return Partitions.keepsOrder(policy, subscription.destination());
         }
         return false;
+    }
+
+    /** Returns the selectors whose consumers may read a held queue. One rule covers a queue, so one change holds it. */
+    Set<String> releasedSelectors(Subscription queue, Set<String> selectors) {
+        for (IncomingChange change : changes.values())
+            if (change.concerns(queue)) return change.selectorsOf(queue).among(selectors);
+        return Set.of();
     }
 
     int count() {
@@ -74,8 +84,9 @@ final class PartitionHolds {
     }
 
     void routesChanged() {
+        routes = ownership.holdingRoutes();
         Set<Seal> running = new HashSet<>();
-        for (PlacementRule rule : ownership.routes().rules()) {
+        for (PlacementRule rule : routes.rules()) {
             if (rule.phase() != Phase.RELEASING || !rule.route().takers().contains(ownership.self())) continue;
             if (ownership.movesMessages(rule)) continue;
             running.add(Seal.of(rule));
@@ -112,6 +123,8 @@ final class PartitionHolds {
         /** The keys of the partitions that each old owner has not drained; absent until it has answered. */
         final Map<String, Set<String>> pendingByGiver = new HashMap<>();
 
+        final Map<Subscription, SelectorReleases> selectors = new HashMap<>();
+
         IncomingChange(PlacementRule rule) {
             this.rule = rule;
         }
@@ -126,7 +139,19 @@ final class PartitionHolds {
         List<String> giversOf(Subscription subscription) {
             return givers.computeIfAbsent(
                     subscription.destination(),
-                    destination -> giversIn(Partitions.moves(ownership.routes(), rule.pattern(), destination)));
+                    destination -> giversIn(Partitions.moves(routes, rule.pattern(), destination)));
+        }
+
+        SelectorReleases selectorsOf(Subscription queue) {
+            return selectors.computeIfAbsent(
+                    queue,
+                    absent -> new SelectorReleases(
+                            core.cycle(),
+                            queries,
+                            pauses,
+                            queue.destination(),
+                            giversOf(queue),
+                            () -> changes.containsKey(Seal.of(rule)) && isHeld(queue)));
         }
 
         boolean isDrained(Subscription subscription) {
@@ -148,7 +173,7 @@ final class PartitionHolds {
         boolean sharesFence(Subscription subscription) {
             Destination topic = subscription.destination();
             return topic.isPattern()
-                    && ownership.routes().sources(topic.kind(), topic.name()).stream()
+                    && routes.sources(topic.kind(), topic.name()).stream()
                             .map(Route::rule)
                             .anyMatch(other -> other.isChanging()
                                     && other.fence() == rule.fence()

@@ -1,5 +1,6 @@
 package org.larchmq.broker.placement;
 
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
@@ -13,6 +14,7 @@ import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.sharding.ShardService;
 import org.larchmq.broker.sharding.Sharding;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.subscription.SubscriptionCoordinator;
 import org.larchmq.broker.subscription.TopologyReconciler;
 import org.larchmq.broker.topology.Topology;
@@ -64,6 +66,11 @@ public final class Placement {
         sharding.metadata().onApplied(this::resumeMove);
         ownership.onRoutesChanged(this::resumeMove);
         queries.serve(ShardQuery.Kind.MOVED, mover::answer);
+        MoveForecast forecast = new MoveForecast(rooms);
+        queries.serve(
+                ShardQuery.Kind.MOVE_CHECK,
+                (query, reply) -> reply.accept(
+                        backlogs.undecided(query.proposed()).withItems(forecast.measure(query.subject()))));
         queries.serve(ShardQuery.Kind.MOVABLE, leftovers::listMovable);
 
         OwnerPreparation preparation = new OwnerPreparation(core.state(), topology, reconciler, queries);
@@ -75,7 +82,18 @@ public final class Placement {
         ownership.onRoutesChanged(this::routesChanged);
         ownership.onDefinitionChanged(publisher::definitionChanged);
         ownership.onPublished(publisher::publish);
+        holdDeliveries(core.state(), queries, dispatcher);
+    }
+
+    private void holdDeliveries(ShardState state, ShardQueries queries, Dispatcher dispatcher) {
+        BacklogSearch search = new BacklogSearch(state, dispatcher, backlogs);
+        queries.serve(ShardQuery.Kind.SELECTED, search::answer);
+        ownership.onRoutesChanged(search::routesChanged);
         dispatcher.pauses().holdAlso(subscription -> holds.isHeld(subscription) || mover.isHeld(subscription));
+        dispatcher
+                .pauses()
+                .exemptSelectors((queue, selectors) ->
+                        mover.isHeld(queue) ? Set.of() : holds.releasedSelectors(queue, selectors));
         holds.routesChanged(); // a session may open before begin()
     }
 

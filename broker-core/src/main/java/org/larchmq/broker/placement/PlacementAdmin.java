@@ -1,7 +1,9 @@
 package org.larchmq.broker.placement;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -87,11 +89,21 @@ public final class PlacementAdmin {
                 report -> result.complete(
                         report.isClear() && rule.isChanging()
                                 ? List.of("shard 'main' has yet to record the next phase")
-                                : report.obstacles()));
+                                : withRemedy(rule, report)));
         return result;
     }
 
-    /** Places a pattern. {@code by} may be null for one shard, or to keep the rule's own; {@code force} cuts off older clients. */
+    private List<String> withRemedy(PlacementRule rule, ShardReport report) {
+        List<String> lines = new ArrayList<>(report.obstacles());
+        if (rule.phase() == PlacementRule.Phase.RELEASING
+                && report.isComplete()
+                && !report.isClear()
+                && ownership.move() == null)
+            lines.add("to take the backlog along instead, repeat the command with --move");
+        return lines;
+    }
+
+    /** Places a pattern. {@code by} may be null for one shard, or to keep the rule's own; {@code force} cuts off older clients, and lets a move drop messages. */
     public CompletableFuture<PlacementResult> set(
             String pattern, List<String> shards, SlotTable.@Nullable By by, boolean force, boolean dryRun) {
         return set(pattern, shards, by, force, OptionalInt.empty(), dryRun);
@@ -106,11 +118,14 @@ public final class PlacementAdmin {
             OptionalInt moveRate,
             boolean dryRun) {
         return execute(dryRun, command -> {
-            List<PlacementRule> rules = planner().set(pattern, shards, by);
+            List<PlacementRule> rules = intended().set(pattern, shards, by);
             command.describe(
                     "'" + pattern + "'",
                     "placed on "
-                            + ownership.routes().with(rules).ruleFor(pattern).to());
+                            + moves.intendedRoutes()
+                                    .with(rules)
+                                    .ruleFor(pattern)
+                                    .to());
             command.start(pattern, rules, force, moveRate);
         });
     }
@@ -125,7 +140,7 @@ public final class PlacementAdmin {
             String pattern, boolean force, OptionalInt moveRate, boolean dryRun) {
         return execute(dryRun, command -> {
             command.describe("The rule '" + pattern + "'", "removed");
-            command.start(pattern, planner().unset(pattern), force, moveRate);
+            command.start(pattern, intended().unset(pattern), force, moveRate);
         });
     }
 
@@ -139,7 +154,7 @@ public final class PlacementAdmin {
         return execute(dryRun, command -> {
             command.describe("Shard '" + shard + "'", "drained");
             command.drained = shard;
-            command.start(RulePatterns.ALL, planner().drain(shard), force, moveRate);
+            command.start(RulePatterns.ALL, intended().drain(shard), force, moveRate);
         });
     }
 
@@ -294,12 +309,13 @@ public final class PlacementAdmin {
         return new ChangePlanner(ownership.routes(), ownership.nextVersion());
     }
 
+    private ChangePlanner intended() {
+        return new ChangePlanner(moves.intendedRoutes(), ownership.nextVersion());
+    }
+
     private CompletableFuture<PlacementResult> execute(boolean dryRun, Consumer<Command> body) {
-        Command command = new Command(dryRun);
-        command.run(() -> {
-            sharding.metadata().checkChangeable();
-            body.accept(command);
-        });
+        Command command = new Command(dryRun, body);
+        command.run(command::plan);
         return command.result;
     }
 
@@ -331,8 +347,20 @@ public final class PlacementAdmin {
         /** The shard that the command drains, or empty. */
         String drained = "";
 
-        Command(boolean dryRun) {
+        private final Consumer<Command> body;
+
+        /** What the shards have said about the move, which is planned again once they have answered. */
+        private final Map<ShardQuery, ShardReport> checks = new HashMap<>();
+
+        Command(boolean dryRun, Consumer<Command> body) {
             this.dryRun = dryRun;
+            this.body = body;
+        }
+
+        void plan() {
+            sharding.metadata().checkChangeable();
+            details.clear();
+            body.accept(this);
         }
 
         void describe(String newSubject, String newOutcome) {
@@ -341,8 +369,9 @@ public final class PlacementAdmin {
         }
 
         void start(String pattern, List<PlacementRule> rules, boolean force, OptionalInt moveRate) {
-            if (!rules.isEmpty()) moves.requireNone();
-            planner()
+            boolean isReversing = !moves.intendedRoutes().hasSameContent(ownership.routes());
+            if (!rules.isEmpty() || (isReversing && moveRate.isEmpty())) moves.requireNone();
+            intended()
                     .checkWildcards(
                             rules,
                             Stream.concat(
@@ -356,7 +385,9 @@ public final class PlacementAdmin {
             rules.forEach(rule -> details.addAll(describeMoves(rule)));
             details.addAll(cutOff);
             if (moveRate.isPresent()) {
-                startMove(rules, moves.plan(pattern, drained, rules, moveRate.getAsInt()));
+                MoveCoordinator.Plan plan = moves.plan(pattern, drained, rules, moveRate.getAsInt());
+                if (ownership.move() == null) checkAndStartMove(plan, force);
+                else startMove(plan);
                 return;
             }
             details.addAll(coordinator.describeNewQueues(rules));
@@ -375,8 +406,35 @@ public final class PlacementAdmin {
                     WAIT_MILLIS);
         }
 
-        private void startMove(List<PlacementRule> rules, MoveOrder order) {
-            details.addAll(moves.warnings(order, rules));
+        private void checkAndStartMove(MoveCoordinator.Plan plan, boolean force) {
+            MoveOrder order = plan.order();
+            ShardQuery query = new ShardQuery(ShardQuery.Kind.MOVE_CHECK, order.pattern(), order.reversed());
+            ShardReport report = checks.get(query);
+            if (report == null) {
+                ask(MoveForecast.shardsToAsk(order, ownership.routes()), query, answer -> {
+                    checks.put(query, answer);
+                    plan();
+                });
+                return;
+            }
+            report.requireClear(
+                    ErrorCode.ILLEGAL_STATE, "the messages cannot move now; try again later, or without --move");
+            Routes next = ownership.routes().with(plan.rules());
+            ShardReport losses = ShardReport.ofObstacles(Stream.of(next, next.with(order.reversed()))
+                    .flatMap(routes -> MoveForecast.losses(report.items(), routes).stream())
+                    .distinct()
+                    .toList());
+            if (!force && !dryRun)
+                losses.requireClear(
+                        ErrorCode.ILLEGAL_STATE,
+                        "merged partitions would exceed a limit; raise it, or drop their oldest messages with --force");
+            details.addAll(losses.obstacles());
+            startMove(plan);
+        }
+
+        private void startMove(MoveCoordinator.Plan plan) {
+            MoveOrder order = plan.order();
+            details.addAll(moves.warnings(plan));
             if (dryRun) {
                 ask(order.sources(), new ShardQuery(ShardQuery.Kind.MOVABLE, order.pattern()), report -> {
                     details.addAll(report.obstacles());
@@ -384,7 +442,7 @@ public final class PlacementAdmin {
                 });
                 return;
             }
-            coordinator.write(rules, ownership.update().put(order));
+            coordinator.write(plan.rules(), ownership.update().put(order));
             sharding.calls().whenDurable(() -> complete(" is being ", false));
         }
 
@@ -425,7 +483,7 @@ public final class PlacementAdmin {
                 cycle.runLater(POLL_MILLIS, () -> run(() -> awaitStable(changing, leftMillis - POLL_MILLIS)));
             else
                 coordinator.checkPhase(changing.get(0), report -> {
-                    details.addAll(report.obstacles());
+                    details.addAll(withRemedy(changing.get(0), report));
                     complete(" is being ", false);
                 });
         }

@@ -1,17 +1,21 @@
 package org.larchmq.broker.placement;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.delivery.Browser;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.OpenTransactions;
@@ -123,6 +127,22 @@ final class SealedBacklog {
             messages += subscription.inMemory(end.priority).unsettled(end.inMemory);
         }
         return messages;
+    }
+
+    boolean isPending(Subscription subscription) {
+        return pending.contains(subscription) && !isDrained(subscription);
+    }
+
+    /** Where a browser starts that ends at the seal. Empty while some of those messages are undecided or not yet visible. */
+    Optional<Browser.Position> range(Destination destination) {
+        if (hasUndecided(destination)) return Optional.empty();
+        List<Long> offsets = new ArrayList<>(Collections.nCopies(2 * Destination.PRIORITIES, 0L));
+        for (LaneEnd end : ends.computeIfAbsent(destination, SealedBacklog::laneEnds)) {
+            if (destination.lane(end.priority).visibleEnd() < end.logged) return Optional.empty();
+            offsets.set(2 * end.priority, end.logged);
+            offsets.set(2 * end.priority + 1, end.inMemory);
+        }
+        return Optional.of(new Browser.Position(Destination.PRIORITIES - 1, 0, 0, offsets));
     }
 
     private static List<LaneEnd> laneEnds(Destination destination) {

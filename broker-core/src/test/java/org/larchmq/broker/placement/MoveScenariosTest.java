@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.bulk.MessageChanges;
@@ -330,5 +331,73 @@ class MoveScenariosTest extends ShardScenario {
         for (String id : List.of("new", "main1", "c1"))
             store("main", QUEUE, "m.q", new Draft().property(DeduplicationId.PROPERTY, id));
         assertThat(state("main").find(false, "m.q").unsettledMessages()).isEqualTo(601);
+    }
+
+    private void switchWithoutBacklog() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 10, new Draft().key("g"));
+        assertThat(admin(admin -> admin.drain("c", false, false)).toString()).contains("no consumer", "--move");
+        for (int i = 0; i < 30; i++) store("main", QUEUE, "m.q", new Draft().key("g"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void moveTakesOverAChangeThatHasSwitchedAndKeepsTheOrder(long seed) {
+        shards = new SimulatedShards(seed, SimulatedBroker.SETTINGS, "main", "b", "c");
+        switchWithoutBacklog();
+        SimulatedClient early = consume("main", "m.q");
+        startDrain(10);
+        shards.advance(1_000);
+        assertThat(numbers(early)).isEmpty();
+        early.disconnect();
+        startDrain(20);
+        assertRefused(admin -> admin.drain("c", false, false), "larchmq move show");
+        interruptAtRandom();
+        finishAndRemove();
+        assertThat(numbers(consume("main", "m.q"))).isEqualTo(range(1, 40));
+    }
+
+    @Test
+    void stoppedReversalContinuesTheOriginalChange() {
+        switchWithoutBacklog();
+        startDrain(10);
+        shards.advance(1_000);
+        admin(admin -> admin.stopMove(false));
+        assertThat(shards.routes().ruleFor("m.q").phase()).isEqualTo(Phase.RELEASING);
+        assertThat(shards.routes().route("m.q").owners()).containsExactly("main");
+        startDrain(0);
+        finishAndRemove();
+        assertThat(numbers(consume("main", "m.q"))).isEqualTo(range(1, 40));
+    }
+
+    @Test
+    void reversalIsRefusedWhileAnOlderTransactionIsOpen() {
+        place("m.>", "c");
+        SimulatedClient sender = connect("c");
+        sender.send(1, open(sender, QUEUE, "m.q"), encode(new Draft()), code -> {});
+        admin(admin -> admin.drain("c", false, false));
+        assertRefused(admin -> admin.drain("c", false, OptionalInt.of(0), false), "m.q", "transactions list");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"retention.size,64KiB,128KiB", "limit.bytes,64KiB,128KiB", "limit.messages,6,12"})
+    void mergeThatWouldDropMessagesIsRefusedWithTheirNumber(String setting, String limit, String enough) {
+        shards.set("topic://m.t", "limit.whenFull", "drop-oldest");
+        shards.set("topic://m.t", "retention.time", "1d");
+        shards.set("topic://m.t", setting, limit);
+        place("m.>", "main", "c");
+        subscribe("c", "m.t", "absent", 0).disconnect();
+        for (int i = 0; i < 10; i++) store(i % 2 == 0 ? "main" : "c", TOPIC, "m.t", new Draft().bodyBytes(10_700));
+        assertRefused(
+                admin -> admin.drain("c", false, OptionalInt.of(0), false),
+                "about 4 messages",
+                "--force",
+                "larchmq destination set 'topic://m.t' " + setting + " " + enough);
+        shards.set("topic://m.t", setting, enough);
+        startDrain(0);
+        finishAndRemove();
+        shards.advance(5_000);
+        assertThat(state("main").find(true, "m.t").retention().messages()).isEqualTo(10);
+        assertThat(numbers(subscribe("main", "m.t", "absent", 100))).hasSize(10);
     }
 }

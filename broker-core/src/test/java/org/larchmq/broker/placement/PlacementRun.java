@@ -190,6 +190,13 @@ public final class PlacementRun {
         OptionalInt rate = movesMessages && !shards.oneIn(4)
                 ? OptionalInt.of(shards.pick(List.of(0, 0, 500)))
                 : OptionalInt.empty();
+        for (PlacementRule rule : shards.routes().rules()) {
+            if (rate.isEmpty() || rule.phase() != PlacementRule.Phase.RELEASING) continue;
+            // repeats a waiting change with a move, which has to reverse it
+            return rule.intent() == PlacementRule.Intent.REMOVE
+                    ? admin.unset(rule.pattern(), false, rate, false)
+                    : admin.set(rule.pattern(), rule.to().shards(), rule.to().by(), false, rate, false);
+        }
         return switch (shards.random.nextInt(9)) {
             case 0 -> admin.unset(pattern, false, rate, false);
             case 1 -> admin.cancel(pattern, false);

@@ -1,0 +1,147 @@
+package org.larchmq.broker.placement;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.backlog.Backlog;
+import org.larchmq.broker.door.Rooms;
+import org.larchmq.broker.ownership.MoveOrder;
+import org.larchmq.broker.settings.DestinationSetting;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Units;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.Routes;
+
+/**
+ * Estimates what a move would drop. {@code retention.size} and the limits of {@code drop-oldest} count per shard, so merged
+ * partitions can exceed them.
+ */
+@NullMarked
+final class MoveForecast {
+    private static final String SEPARATOR = "\0";
+
+    /** How much of a limit one partition uses. In a report, it is these fields with separators. */
+    private record Usage(String shard, String address, String setting, long used, long limit, long messages) {
+        String encode() {
+            return Stream.of(shard, address, setting, used, limit, messages)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(SEPARATOR));
+        }
+
+        static Usage decode(String item) {
+            String[] fields = item.split(SEPARATOR, -1);
+            return new Usage(
+                    fields[0],
+                    fields[1],
+                    fields[2],
+                    Long.parseLong(fields[3]),
+                    Long.parseLong(fields[4]),
+                    Long.parseLong(fields[5]));
+        }
+
+        List<String> owners(Routes routes) {
+            DestinationKind kind = address.startsWith("topic") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
+            return routes.sources(kind, address.split("://", 2)[1]).stream()
+                    .flatMap(route -> route.finalOwners().stream())
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    private final Rooms rooms;
+
+    MoveForecast(Rooms rooms) {
+        this.rooms = rooms;
+    }
+
+    /** Returns this shard's items for {@link ShardQuery.Kind#MOVE_CHECK}. */
+    List<String> measure(String pattern) {
+        List<Usage> found = new ArrayList<>();
+        for (Destination each : rooms.shard().state().destinations()) {
+            if (each.kind().isTemporary() || !Partitions.mayAffect(pattern, each)) continue;
+            Retention retention = each.retention();
+            if (retention != null)
+                found.add(usage(each, DestinationSettings.RETENTION_SIZE, retention.bytes(), retention.messages()));
+            Backlog backlog = rooms.guard().backlogs().of(each);
+            if (backlog == null || backlog.stopsSenders()) continue;
+            long messages = each.unsettledMessages();
+            found.add(usage(each, DestinationSettings.LIMIT_MESSAGES, messages, messages));
+            found.add(usage(each, DestinationSettings.LIMIT_BYTES, backlog.measureBytes(), messages));
+        }
+        return found.stream()
+                .filter(each -> each.used > 0 && each.limit != DestinationSettings.NO_LIMIT)
+                .map(Usage::encode)
+                .toList();
+    }
+
+    private Usage usage(Destination destination, DestinationSetting<Long> setting, long used, long messages) {
+        long limit = rooms.settings().policy().of(destination, setting);
+        String address = (destination.isTopic() ? "topic://" : "queue://") + destination.name();
+        return new Usage(
+                rooms.topology().ownership().self(), address, setting.name(), Math.min(used, limit), limit, messages);
+    }
+
+    /** The shards whose partitions a move could merge. */
+    static List<String> shardsToAsk(MoveOrder order, Routes routes) {
+        Set<String> shards = new TreeSet<>(order.sources());
+        for (PlacementRule rule : routes.rules()) {
+            boolean isConcerned = order.drained().isEmpty()
+                    ? rule.pattern().equals(order.pattern())
+                    : order.changes().contains(rule.pattern())
+                            || rule.former().shards().contains(order.drained());
+            if (!isConcerned) continue;
+            shards.addAll(rule.from().shards());
+            shards.addAll(routes.ruleFor(rule.pattern()).route().owners());
+        }
+        return List.copyOf(shards);
+    }
+
+    /** Describes each limit that would drop messages under some routes, with its remedy. */
+    static List<String> losses(List<String> items, Routes next) {
+        return items.stream()
+                .map(Usage::decode)
+                .collect(Collectors.groupingBy(
+                        each -> each.address + SEPARATOR + each.setting, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .flatMap(partitions -> loss(partitions, next).stream())
+                .toList();
+    }
+
+    /** Assumes that what leaves is spread evenly over the owners. */
+    private static Optional<String> loss(List<Usage> partitions, Routes next) {
+        Usage any = partitions.get(0);
+        List<String> owners = any.owners(next);
+        long share = used(partitions, shard -> !owners.contains(shard)) / owners.size();
+        long excess = owners.stream()
+                .mapToLong(owner -> Math.max(0, used(partitions, owner::equals) + share - any.limit))
+                .sum();
+        if (excess == 0) return Optional.empty();
+        long messages = partitions.stream().mapToLong(Usage::messages).sum();
+        long dropped = Math.max(1, Math.round((double) messages * excess / used(partitions, shard -> true)));
+        long enough = any.limit * partitions.size();
+        String value = any.setting.equals(DestinationSettings.LIMIT_MESSAGES.name())
+                ? Long.toString(enough)
+                : Units.size(enough).replace(" ", "");
+        return Optional.of(
+                "%1$s would drop about %2$d messages, because its %3$s counts per shard (raise it with \"larchmq destination set '%1$s' %3$s %4$s\")"
+                        .formatted(any.address, dropped, any.setting, value));
+    }
+
+    private static long used(List<Usage> partitions, Predicate<String> shards) {
+        return partitions.stream()
+                .filter(each -> shards.test(each.shard))
+                .mapToLong(Usage::used)
+                .sum();
+    }
+}
