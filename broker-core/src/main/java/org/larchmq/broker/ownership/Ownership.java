@@ -21,14 +21,13 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
-import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.MessageSlots;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.ShardRoute;
-import org.larchmq.routing.Slots;
 
 /**
  * This shard's view of the placement. Requests are checked against the <em>applied</em> routes. Clients see only the
@@ -45,7 +44,7 @@ public final class Ownership {
     private final DecodedRecords<MoveOrder> moves = new DecodedRecords<>(MoveOrder::decode);
     private final List<Runnable> routeListeners = new ArrayList<>();
     private final List<Consumer<SubscriptionName>> definitionListeners = new ArrayList<>();
-    private final GroupId groupId = new GroupId();
+    private final MessageSlots slots = new MessageSlots();
     private final QueueIds queueIds;
     private Consumer<Routes> publisher = published -> {};
 
@@ -175,8 +174,8 @@ public final class Ownership {
 
     /** False if the message belongs to a group that this shard does not take now. */
     public boolean ownsGroup(Route route, MessageRef message) {
-        int hash = route.isPartitioned() ? groupId.hash(message.buffer(), message.at()) : 0;
-        return hash == 0 || self().equals(route.owner(Slots.ofHash(hash)));
+        int slot = route.isPartitioned() ? slots.ofGroup(message) : MessageSlots.NONE;
+        return slot == MessageSlots.NONE || self().equals(route.owner(slot));
     }
 
     private ProtocolException misrouted(String name, List<String> shards) {

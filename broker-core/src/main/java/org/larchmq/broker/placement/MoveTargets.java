@@ -2,7 +2,6 @@ package org.larchmq.broker.placement;
 
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +9,9 @@ import org.larchmq.broker.ownership.MoveOrder;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.state.Destination;
-import org.larchmq.message.GroupId;
-import org.larchmq.message.ImplicitGroup;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
+import org.larchmq.routing.MessageSlots;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
@@ -32,7 +30,7 @@ final class MoveTargets {
     private final DestinationPolicy policy;
     private final List<String> awaitingSwitch;
     private final Map<Destination, Boolean> concerned = new WeakHashMap<>();
-    private final GroupId groupIds = new GroupId();
+    private final MessageSlots slots = new MessageSlots();
     private Map.@Nullable Entry<String, Route> lastRoute;
 
     MoveTargets(Ownership ownership, MoveOrder order, DestinationPolicy policy) {
@@ -115,22 +113,15 @@ final class MoveTargets {
     }
 
     private @Nullable String takerOf(Route route, MessageRef message) {
-        OptionalInt slot = slotOf(message);
-        if (slot.isEmpty()) {
+        int slot = slots.ofOrder(message);
+        if (slot == MessageSlots.NONE) {
             // only its sender knows the slot, so a producer's messages just stay together
             if (route.finalOwners().contains(self)
                     || (isBeforeSwitch() && !route.owners().contains(self))) return null;
             return route.ownersOf(Slots.of(Long.toString(message.producerId()))).to();
         }
-        Route.Move owners = route.ownersOf(slot.getAsInt());
+        Route.Move owners = route.ownersOf(slot);
         return owners.to().equals(self) || (isBeforeSwitch() && !owners.from().equals(self)) ? null : owners.to();
-    }
-
-    private OptionalInt slotOf(MessageRef message) {
-        int hash = groupIds.hash(message.buffer(), message.at());
-        if (hash != 0) return OptionalInt.of(Slots.ofHash(hash));
-        if (ImplicitGroup.queueId(message.buffer(), message.at(), -1) < 0) return OptionalInt.empty();
-        return OptionalInt.of(Slots.of(ImplicitGroup.nameOf(message.buffer(), message.at())));
     }
 
     private Route route(String name) {
