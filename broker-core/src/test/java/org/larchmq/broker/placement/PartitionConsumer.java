@@ -17,6 +17,7 @@ public final class PartitionConsumer extends RoutedClient {
     private final ConsumerRequest.Terms terms;
     private final Map<String, Partition> partitions = new TreeMap<>();
     private int lastConsumerId;
+    private boolean neglectsOldOwners;
 
     private final class Partition {
         final int id = ++lastConsumerId;
@@ -68,6 +69,19 @@ public final class PartitionConsumer extends RoutedClient {
         this.terms = new ConsumerRequest.Terms(subscription, isTopic, isTopic, false);
     }
 
+    /** Leaves the backlog on the old owners for a while, so that a change waits in its last phase. */
+    void neglectOldOwners() {
+        neglectsOldOwners = true;
+    }
+
+    private boolean neglects(String shard) {
+        return neglectsOldOwners
+                && !isFinishing
+                && routes.sources(source.kind(), source.name()).stream()
+                        .anyMatch(route -> route.givers().contains(shard))
+                && !shards.oneIn(30);
+    }
+
     @Override
     public boolean isIdle() {
         return partitions.values().stream().allMatch(partition -> partition.inbox.isEmpty());
@@ -79,7 +93,7 @@ public final class PartitionConsumer extends RoutedClient {
         List<String> readers = routes.readers(source.kind(), source.name());
         for (String shard : shards.names) {
             if (!readers.contains(shard)) close(partitions.remove(shard));
-            else if (link(shard) != null)
+            else if (link(shard) != null && !neglects(shard))
                 partitions.computeIfAbsent(shard, Partition::new).process();
         }
     }

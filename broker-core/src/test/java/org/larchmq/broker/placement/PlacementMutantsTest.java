@@ -23,6 +23,7 @@ class PlacementMutantsTest {
         MOVE_WITHOUT_HOLD("placement.MessageMover", "return holds.isHeld(subscription);", "return false;"),
         MOVE_STORED_AGAIN("placement.MoveReceiver", "last.index() + 1", "0"),
         MOVE_IGNORES_UNDECIDED("placement.MessageMover", " && undecided.isEmpty()", ""),
+        REVERSAL_WITHOUT_HOLD("ownership.Ownership", "routes.with(order.reversing(routes))", "routes"),
         POSITIONS_REUSED("session.QueueMap", ".map(shard -> readers.contains(shard) ? shard : RETIRED)", ""),
         POSITIONS_READ_WHILE_HELD("position.ReadStep", "holdsBack(view.topic(), view.group())", "equals(null)");
 
@@ -42,9 +43,12 @@ class PlacementMutantsTest {
     void simulationCatches(Mutant mutant, @TempDir Path directory) throws Exception {
         var mutation = new MutatedClasses.Mutation("broker-core", mutant.className, mutant.original, mutant.planted);
         Class<?> run = new MutatedClasses(mutation, directory).copyOf(PlacementRun.class);
-        String check = mutant.name().startsWith("POSITIONS")
-                ? "checkPositions"
-                : mutant.name().startsWith("MOVE") ? "checkMoves" : "check";
+        String check = switch (mutant.name().split("_")[0]) {
+            case "POSITIONS" -> "checkPositions";
+            case "MOVE" -> "checkMoves";
+            case "REVERSAL" -> "checkReversals";
+            default -> "check";
+        };
         assertThatThrownBy(() -> MutatedClasses.call(run, check, 1L, 40L))
                 .hasMessageContaining(mutant == Mutant.MOVE_STORED_AGAIN ? "stored twice" : "lost or ")
                 .satisfies(caught -> System.out.println(mutant + ": " + caught.getMessage()));

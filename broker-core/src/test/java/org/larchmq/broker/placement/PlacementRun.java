@@ -37,6 +37,7 @@ public final class PlacementRun {
     private final List<CompletableFuture<PlacementResult>> commands = new ArrayList<>();
     private final Set<Long> switches = new HashSet<>();
     private boolean movesMessages;
+    private boolean movesLate;
 
     public PlacementRun(long seed) {
         shards = new SimulatedShards(
@@ -59,6 +60,17 @@ public final class PlacementRun {
             run.movesMessages = true;
             if (run.shards.oneIn(2)) run.shards.set("topic://s.t.a", "retention.time", "1h");
             return run.withStandardLoad();
+        });
+    }
+
+    /** Like {@link #checkMoves}, with moves that take over waiting changes. */
+    static int checkReversals(long firstSeed, long seeds) {
+        return checkLoad(firstSeed, seeds, run -> {
+            run.movesMessages = true;
+            run.movesLate = true;
+            for (RoutedClient client : run.withStandardLoad().clients)
+                if (client instanceof PartitionConsumer consumer) consumer.neglectOldOwners();
+            return run;
         });
     }
 
@@ -191,12 +203,13 @@ public final class PlacementRun {
                 ? OptionalInt.of(shards.pick(List.of(0, 0, 500)))
                 : OptionalInt.empty();
         for (PlacementRule rule : shards.routes().rules()) {
-            if (rate.isEmpty() || rule.phase() != PlacementRule.Phase.RELEASING) continue;
+            if (!movesLate || rule.phase() != PlacementRule.Phase.RELEASING) continue;
             // repeats a waiting change with a move, which has to reverse it
             return rule.intent() == PlacementRule.Intent.REMOVE
                     ? admin.unset(rule.pattern(), false, rate, false)
                     : admin.set(rule.pattern(), rule.to().shards(), rule.to().by(), false, rate, false);
         }
+        if (movesLate) rate = OptionalInt.empty();
         return switch (shards.random.nextInt(9)) {
             case 0 -> admin.unset(pattern, false, rate, false);
             case 1 -> admin.cancel(pattern, false);

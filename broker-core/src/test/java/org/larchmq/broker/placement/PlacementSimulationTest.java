@@ -24,6 +24,11 @@ class PlacementSimulationTest {
         simulate(PlacementRun::checkMoves, 4);
     }
 
+    @Test
+    void reversedChangesLoseDuplicateAndReorderNothing() {
+        simulate(PlacementRun::checkReversals, 2);
+    }
+
     private static void simulate(ToIntBiFunction<Long, Long> check, int defaultSeeds) {
         long seeds = Long.getLong("simulation.seeds", Boolean.getBoolean("soak") ? 1_000 : defaultSeeds);
         int switches = check.applyAsInt(Long.getLong("simulation.first", 1), seeds);
