@@ -2,25 +2,25 @@ package org.larchmq.protocol.routing;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.message.CrossShardId;
 import org.larchmq.message.CrossShardId.Part;
-import org.larchmq.message.CrossShardId.Participant;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.CrossShardCommit;
 
 /**
- * Ends a session's transactions on the shards that they have touched. Across several it drives the two-phase commit of
- * {@link CrossShardRequest}. If a link is lost meanwhile, the connection ends and the shards finish among themselves.
+ * Ends a session's transactions on the shards that they have touched. Across several it drives a
+ * {@link CrossShardCommit}. If a link is lost meanwhile, the connection ends and the shards finish among themselves.
  */
 @NullMarked
 final class TransactionRouter {
@@ -58,88 +58,68 @@ final class TransactionRouter {
                                     "the transaction is rolled back: it acknowledges a message that a failed commit has requeued")));
             return;
         }
+        Set<ShardLink> withSends = Set.copyOf(open.getOrDefault(transactionId, Set.of()));
         acknowledged.byShard.keySet().forEach(link -> enlist(transactionId, link));
-        List<ShardLink> touched = List.copyOf(open.getOrDefault(transactionId, Set.of(links.local())));
-        new Commit(transactionId, touched, acknowledged, done).start();
+        List<ShardLink> touched = new ArrayList<>(open.getOrDefault(transactionId, Set.of(links.local())));
+        if (touched.remove(links.local())) touched.add(0, links.local()); // a local coordinator saves two hops
+        Commit commit = new Commit(transactionId, acknowledged, done);
+        if (touched.size() == 1) commit.onOneShard(touched.get(0));
+        else
+            commit.run(
+                    new CrossShardCommit<>(UUID.randomUUID(), touched, ShardLink::shard, withSends::contains),
+                    Answer.DONE);
     }
 
     private final class Commit {
         private final long transactionId;
-        private final ShardLink coordinator;
-        private final List<ShardLink> touched;
         private final ConsumerRouter.Split acknowledged;
         private final Consumer<Answer> done;
-        private final Map<ShardLink, Set<Part>> prepared = new LinkedHashMap<>();
 
-        Commit(long transactionId, List<ShardLink> touched, ConsumerRouter.Split acknowledged, Consumer<Answer> done) {
+        Commit(long transactionId, ConsumerRouter.Split acknowledged, Consumer<Answer> done) {
             this.transactionId = transactionId;
-            this.coordinator = touched.contains(links.local()) ? links.local() : touched.get(0);
-            this.touched = touched;
             this.acknowledged = acknowledged;
             this.done = done;
         }
 
-        void start() {
-            if (touched.size() == 1) {
-                coordinator.request(
-                        (broker, id) ->
-                                broker.commit(id, transactionId, null, acknowledgedOn(coordinator), MessageList.EMPTY),
-                        this::finish);
-                return;
+        void onOneShard(ShardLink link) {
+            link.request(
+                    (broker, id) -> broker.commit(id, transactionId, null, acknowledgedOn(link), MessageList.EMPTY),
+                    this::finish);
+        }
+
+        /** @param last the answer to the previous step */
+        void run(CrossShardCommit<ShardLink> order, Answer last) {
+            CrossShardId id = order.id();
+            switch (order.step()) {
+                case BEGIN -> ask(order, link -> new CrossShardRequest.Begin(id));
+                case PREPARE -> ask(order, link -> new CrossShardRequest.Prepare(id, workOn(link)));
+                case DECIDE ->
+                    ask(order, link -> new CrossShardRequest.Decide(id, null, order.participants(), workOn(link)));
+                case COMMIT_SENDS -> ask(order, link -> new CrossShardRequest.Commit(id, Part.SENDS));
+                case COMMIT_RECEIVES -> ask(order, link -> new CrossShardRequest.Commit(id, Part.RECEIVES));
+                case COMMITTED -> finish(Answer.DONE);
+                case FAILED -> abort(order, last);
             }
-            CrossShardId id = new CrossShardId(UUID.randomUUID(), coordinator.shard());
-            ask(coordinator, new CrossShardRequest.Begin(id), orAbort(id, () -> prepare(id)));
         }
 
-        private void prepare(CrossShardId id) {
-            List<ShardLink> others =
-                    touched.stream().filter(link -> link != coordinator).toList();
+        private void ask(CrossShardCommit<ShardLink> order, Function<ShardLink, CrossShardRequest> request) {
             Answers.all(
-                    others,
-                    (link, then) -> ask(link, new CrossShardRequest.Prepare(id, workOn(link)), then),
-                    orAbort(id, () -> decide(id)));
+                    order.targets(),
+                    (link, then) -> link.request((broker, id) -> broker.crossShard(id, request.apply(link)), answer -> {
+                        if (answer instanceof Answer.PreparedParts parts) order.prepared(link, parts.parts());
+                        then.accept(answer);
+                    }),
+                    answer -> {
+                        order.advance(!(answer instanceof Answer.Refused));
+                        run(order, answer);
+                    });
         }
 
-        private void decide(CrossShardId id) {
-            List<Participant> others = new ArrayList<>();
-            prepared.forEach((link, parts) -> parts.forEach(part -> others.add(new Participant(link.shard(), part))));
-            Runnable complete =
-                    () -> commit(id, Part.SENDS, () -> commit(id, Part.RECEIVES, () -> finish(Answer.DONE)));
-            ask(
-                    coordinator,
-                    new CrossShardRequest.Decide(id, null, others, workOn(coordinator)),
-                    orAbort(id, complete));
-        }
-
-        /** The decision stands, so a part that is refused here is committed by its shard later. */
-        private void commit(CrossShardId id, Part part, Runnable next) {
-            List<ShardLink> holders = touched.stream()
-                    .filter(link -> prepared.getOrDefault(link, Set.of()).contains(part))
-                    .toList();
-            Answers.all(holders, (link, then) -> ask(link, new CrossShardRequest.Commit(id, part), then), answer -> {
-                if (answer instanceof Answer.Refused) finish(Answer.DONE);
-                else next.run();
-            });
-        }
-
-        private Consumer<Answer> orAbort(CrossShardId id, Runnable next) {
-            return answer -> {
-                if (!(answer instanceof Answer.Refused)) {
-                    next.run();
-                    return;
-                }
-                for (ShardLink link : touched)
-                    link.call(broker -> broker.crossShard(0, new CrossShardRequest.Rollback(id)));
-                acknowledged.forget(prepared::containsKey);
-                rollback(transactionId, rolledBack -> done.accept(answer));
-            };
-        }
-
-        private void ask(ShardLink link, CrossShardRequest request, Consumer<Answer> then) {
-            link.request((broker, id) -> broker.crossShard(id, request), answer -> {
-                if (answer instanceof Answer.PreparedParts parts) prepared.put(link, parts.parts());
-                then.accept(answer);
-            });
+        private void abort(CrossShardCommit<ShardLink> order, Answer refusal) {
+            for (ShardLink link : order.targets())
+                link.call(broker -> broker.crossShard(0, new CrossShardRequest.Rollback(order.id())));
+            acknowledged.forget(order::hasPrepared);
+            rollback(transactionId, rolledBack -> done.accept(refusal));
         }
 
         private Deliveries acknowledgedOn(ShardLink link) {

@@ -2,12 +2,10 @@ package org.larchmq.jms.internal.send;
 
 import jakarta.jms.JMSException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.jms.internal.link.SendTarget;
-import org.larchmq.message.DeduplicationId;
-import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageRef;
+import org.larchmq.routing.MessageSlots;
 
 /** A snapshot of an asynchronous send that is unconfirmed, or that was refused with STALE_ROUTE and must be rerouted. */
 @NullMarked
@@ -31,13 +29,10 @@ public final class OutstandingSend {
         return sent.order();
     }
 
-    /** The hash of its JMSXGroupID, or else of its deduplication id; 0 for neither. */
-    public int keyHash() {
+    /** The slot of its JMSXGroupID or deduplication id; see {@link MessageSlots}. */
+    public int keySlot() {
         ByteBuffer message = ByteBuffer.wrap(sent.bytes());
-        int group = new GroupId().hash(message, 0);
-        if (group != 0) return group;
-        byte[] id = new DeduplicationId().read(new MessageRef(message, 0, message.limit()));
-        return id == null ? 0 : GroupId.hash(new String(id, StandardCharsets.UTF_8));
+        return new MessageSlots().ignoringQueueNumber(new MessageRef(message, 0, message.limit()));
     }
 
     /** Whether the shard has refused it, so that it is certainly not stored. */

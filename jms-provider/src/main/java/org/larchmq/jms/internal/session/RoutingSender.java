@@ -51,7 +51,7 @@ final class RoutingSender {
     void checkAccepted(LarchDestination destination) throws JMSException {
         retryingStale(() -> {
             SendRouter.Resolved to = router.resolve(connections.routes(), destination);
-            return connections.get(router.reachableOwner(to, 0)).destinations().handle(to.target);
+            return connections.get(router.anyOwner(to)).destinations().handle(to.target);
         });
     }
 

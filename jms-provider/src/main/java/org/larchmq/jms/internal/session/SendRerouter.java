@@ -135,7 +135,7 @@ final class SendRerouter implements SendTracking {
             for (OutstandingSend send : outstanding()) {
                 SendRouter.Resolved to = router.resolve(routes, send.target().destination());
                 if (!send.isStale() && to.target.equals(send.target())) continue;
-                var key = new OrderKey(to.target.destination(), router.slot(to, send.keyHash()));
+                var key = new OrderKey(to.target.destination(), router.slot(to, send.keySlot()));
                 if (send.isStale() && failIfOverdue(send)) continue;
                 if (!send.isStale() || blocked.contains(key) || !tryToReroute(send, to, key.slot)) blocked.add(key);
             }

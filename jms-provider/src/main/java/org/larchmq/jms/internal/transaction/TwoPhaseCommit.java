@@ -1,9 +1,6 @@
 package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,15 +22,13 @@ import org.larchmq.message.CrossShardId;
 import org.larchmq.message.CrossShardId.Part;
 import org.larchmq.message.CrossShardId.Participant;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.CrossShardCommit;
 import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One attempt to commit work on several shards: register with a coordinator, prepare the other shards, decide at the coordinator,
- * then commit all sends and last all receives. The shards finish whatever this client cannot.
- */
+/** One attempt to commit work on several shards. Sends the steps of a {@link CrossShardCommit}, and waits for their answers. */
 @NullMarked
 final class TwoPhaseCommit {
     private static final Logger LOG = LoggerFactory.getLogger(TwoPhaseCommit.class);
@@ -70,31 +65,42 @@ final class TwoPhaseCommit {
         void awaitOutcome(JMSException loss) throws JMSException;
     }
 
-    private final List<? extends Work> all;
+    private final CrossShardCommit<Work> order;
     private final Work coordinator;
     private final CrossShardId id;
     private final int timeoutMillis;
-    private final Map<Work, Set<Part>> prepared = new LinkedHashMap<>();
 
     TwoPhaseCommit(List<? extends Work> all, int timeoutMillis) {
-        this.all = all;
         this.timeoutMillis = timeoutMillis;
-        // the coordinator's sends commit with the decision, which saves a round
-        coordinator = Collections.max(all, Comparator.comparing(Work::hasSends));
-        id = new CrossShardId(UUID.randomUUID(), coordinator.transport().shard());
+        order = new CrossShardCommit<>(
+                UUID.randomUUID(), all, work -> work.transport().shard(), Work::hasSends);
+        coordinator = order.coordinator();
+        id = order.id();
     }
 
     /** @throws JMSException if nothing is committed, or with the code OUTCOME_UNKNOWN */
     void run() throws JMSException {
         try {
-            begin();
-            prepare();
-            decide();
+            while (order.step() != CrossShardCommit.Step.COMMITTED) order.advance(runStep());
         } catch (JMSException e) {
+            order.advance(false);
             withdraw(isUnknown(e) ? CrossShardFrame.ABANDON : CrossShardFrame.ROLLBACK);
             throw e;
         }
-        if (commit(Part.SENDS)) commit(Part.RECEIVES);
+    }
+
+    /** A failure throws up to the decision, and returns false after it. */
+    private boolean runStep() throws JMSException {
+        boolean succeeded = true;
+        switch (order.step()) {
+            case BEGIN -> begin();
+            case PREPARE -> prepare();
+            case DECIDE -> decide();
+            case COMMIT_SENDS -> succeeded = commit(Part.SENDS);
+            case COMMIT_RECEIVES -> succeeded = commit(Part.RECEIVES);
+            case COMMITTED, FAILED -> throw new AssertionError("the commit has ended");
+        }
+        return succeeded;
     }
 
     static boolean isUnknown(JMSException failure) {
@@ -115,9 +121,8 @@ final class TwoPhaseCommit {
     private void prepare() throws JMSException {
         Ending ending = new Ending();
         Map<Work, Transport.PendingRequest> asked = new LinkedHashMap<>();
-        for (Work work : all) {
-            if (!work.equals(coordinator))
-                ending.step(() -> asked.put(work, ask(work, frame(CrossShardFrame.PREPARE, work::encode))));
+        for (Work work : order.targets()) {
+            ending.step(() -> asked.put(work, ask(work, frame(CrossShardFrame.PREPARE, work::encode))));
         }
         asked.forEach((work, request) -> ending.step(() -> accept(work, awaitVote(work, request))));
         ending.end();
@@ -149,8 +154,8 @@ final class TwoPhaseCommit {
             coordinator.transport().fail(e);
             coordinator.awaitOutcome(e);
             coordinator.accepted();
-            prepared.put(
-                    coordinator, EnumSet.allOf(Part.class)); // it may have failed before it committed its own parts
+            // It may have failed before it committed its own parts.
+            order.prepared(coordinator, EnumSet.allOf(Part.class));
             return;
         }
         accept(coordinator, reply);
@@ -160,25 +165,19 @@ final class TwoPhaseCommit {
         Long producer = coordinator.namedBy();
         if (producer == null) out.putByte(0);
         else out.putByte(1).putLong(producer);
-        List<Participant> others = new ArrayList<>();
-        prepared.forEach((work, parts) -> parts.forEach(
-                part -> others.add(new Participant(work.transport().shard(), part))));
-        Participant.encodeAll(others, out);
+        Participant.encodeAll(order.participants(), out);
         coordinator.encode(out);
     }
 
     private void accept(Work work, Frames.Reply reply) throws JMSException {
         expectOk(work, reply);
-        prepared.put(work, CrossShardFrame.partsOf(reply.value()));
+        order.prepared(work, CrossShardFrame.partsOf(reply.value()));
         work.accepted();
     }
 
     /** Returns whether all shards have confirmed. A failure does not change the outcome any more. */
     private boolean commit(Part part) {
-        List<Work> due = prepared.entrySet().stream()
-                .filter(each -> each.getValue().contains(part))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<Work> due = order.targets();
         Ending ending = new Ending();
         Map<Work, Transport.PendingRequest> asked = new LinkedHashMap<>();
         Set<Work> confirmed = new HashSet<>();
@@ -199,7 +198,7 @@ final class TwoPhaseCommit {
     }
 
     private void withdraw(int step) {
-        for (Work work : all) {
+        for (Work work : order.targets()) {
             Transport on = work.transport();
             if (on.end() != null) continue;
             Link.Step tell = () -> {
@@ -207,7 +206,7 @@ final class TwoPhaseCommit {
                 on.outbound().flush();
             };
             try {
-                if (prepared.getOrDefault(work, Set.of()).contains(Part.RECEIVES)) work.giveBack(tell);
+                if (order.holds(work, Part.RECEIVES)) work.giveBack(tell);
                 else tell.run();
             } catch (JMSException e) {
                 on.fail(e); // the shard then asks the coordinator
