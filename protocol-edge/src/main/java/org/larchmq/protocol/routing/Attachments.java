@@ -34,7 +34,7 @@ final class Attachments {
     private final ShardLinks links;
     private final ConsumerRequest request;
     private final Listener listener;
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos;
     private final Map<String, Partition> attached = new LinkedHashMap<>(2);
     private final Set<Partition> attaching = new HashSet<>(2);
     private List<String> missingAtOpen = List.of();
@@ -48,6 +48,7 @@ final class Attachments {
 
     Attachments(ShardLinks links, ConsumerRequest request, Listener listener, Consumer<Answer> opened) {
         this.links = links;
+        this.sinceNanos = links.host().nanoTime();
         this.request = request;
         this.listener = listener;
         this.opened = opened;
@@ -145,7 +146,7 @@ final class Attachments {
         } else if (blocking == null) {
             missingAtOpen = missing();
             answer(Answer.DONE);
-        } else if (ShardLinks.isOverdue(sinceNanos)) {
+        } else if (links.isOverdue(sinceNanos)) {
             fail(blocking);
         } else if (blocking.code() == ErrorCode.SUBSCRIPTION_UNKNOWN) {
             define();

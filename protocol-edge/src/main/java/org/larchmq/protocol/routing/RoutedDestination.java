@@ -101,7 +101,7 @@ final class RoutedDestination {
     /** @param done may run inside the core */
     void add(@Nullable Operation operation, Consumer<Answer> done) {
         if (routes != links.routes()) reconcile();
-        dispatch(new Pending(++lastSerial, System.nanoTime(), operation, done));
+        dispatch(new Pending(++lastSerial, links.host().nanoTime(), operation, done));
     }
 
     /** The reachable owners of a partitioned destination; empty for one that is not partitioned. */
@@ -156,7 +156,7 @@ final class RoutedDestination {
     }
 
     private void park(Pending pending) {
-        if (ShardLinks.isOverdue(pending.sinceNanos)) {
+        if (links.isOverdue(pending.sinceNanos)) {
             pending.done.accept(
                     new Answer.Refused(
                             ErrorCode.SHARD_UNAVAILABLE,
@@ -172,7 +172,7 @@ final class RoutedDestination {
         lane.isOpening = true;
         inFlight++;
         if (kind == DestinationKind.TOPIC) topics.beforeOpening(link, name);
-        link.request((broker, id) -> broker.openRouted(id, kind, name, route.version()), answer -> {
+        link.query((broker, id) -> broker.openRouted(id, kind, name, route.version()), answer -> {
             lane.isOpening = false;
             answered();
             if (answer instanceof Answer.Opened opened) opened(lane, link, opened);
@@ -194,8 +194,9 @@ final class RoutedDestination {
     /** Once a shard has been unavailable for long, its operations fail at once and leave the send window to the others. */
     private void notOpened(Lane lane, Answer refusal) {
         if (!Answers.isTransient(refusal)) lane.failingSinceNanos = null;
-        else if (lane.failingSinceNanos == null) lane.failingSinceNanos = System.nanoTime();
-        boolean isRetried = lane.failingSinceNanos != null && !ShardLinks.isOverdue(lane.failingSinceNanos);
+        else if (lane.failingSinceNanos == null)
+            lane.failingSinceNanos = links.host().nanoTime();
+        boolean isRetried = lane.failingSinceNanos != null && !links.isOverdue(lane.failingSinceNanos);
         if (isRetried) links.retryLater();
         for (Pending pending : lane.takeWaiting()) {
             if (isRetried && pending.fixedShard() == null) lane.waiting.add(pending);

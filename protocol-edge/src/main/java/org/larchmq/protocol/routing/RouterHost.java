@@ -31,6 +31,11 @@ public interface RouterHost extends SessionOutput {
     /** Like {@link #later}, after a delay. */
     void schedule(Runnable task, long delayMillis);
 
+    /** The clock of {@link #schedule}. */
+    default long nanoTime() {
+        return System.nanoTime();
+    }
+
     /** A call of the local shard has thrown. */
     void failedOnShard(RuntimeException failure);
 

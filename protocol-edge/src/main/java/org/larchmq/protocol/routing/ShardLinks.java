@@ -50,7 +50,7 @@ final class ShardLinks {
     private Routes routes = Routes.SINGLE;
     private long confirmedVersion;
     private long retryMillis = MIN_RETRY_MILLIS;
-    private long lastRetryNanos = System.nanoTime();
+    private long lastRetryNanos;
     private boolean isRetryScheduled;
     private boolean isLeaving;
 
@@ -60,6 +60,7 @@ final class ShardLinks {
         this.login = login;
         this.settings = settings;
         this.listener = listener;
+        this.lastRetryNanos = host.nanoTime();
         this.local = new ShardLink(this, door, login);
         local.call(BrokerSession::followRoutes);
     }
@@ -139,7 +140,7 @@ final class ShardLinks {
     /** These protocols can report an unknown outcome only by closing the connection. An idle link is dropped silently. */
     void lost(ShardLink link, Answer.Refused why, boolean wasOpen) {
         remote.remove(link.shard(), link);
-        failedAtNanos.put(link.shard(), System.nanoTime());
+        failedAtNanos.put(link.shard(), host.nanoTime());
         link.closeForCalls(why);
         if (wasOpen && why.code() != ErrorCode.SHARD_UNAVAILABLE) {
             host.close(why.code(), why.why());
@@ -177,24 +178,24 @@ final class ShardLinks {
     void retryLater() {
         if (isRetryScheduled) return;
         isRetryScheduled = true;
-        boolean isFirst = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastRetryNanos) > MAX_RETRY_MILLIS;
+        boolean isFirst = TimeUnit.NANOSECONDS.toMillis(host.nanoTime() - lastRetryNanos) > MAX_RETRY_MILLIS;
         retryMillis = isFirst ? MIN_RETRY_MILLIS : Math.min(MAX_RETRY_MILLIS, retryMillis * 3 / 2);
         host.schedule(
                 () -> {
                     isRetryScheduled = false;
-                    lastRetryNanos = System.nanoTime();
+                    lastRetryNanos = host.nanoTime();
                     listener.reconcile();
                 },
                 retryMillis);
     }
 
-    static boolean isOverdue(long sinceNanos) {
-        return System.nanoTime() - sinceNanos > MAX_WAIT_NANOS;
+    boolean isOverdue(long sinceNanos) {
+        return host.nanoTime() - sinceNanos > MAX_WAIT_NANOS;
     }
 
     /** Repeats an idempotent attempt while its shard is unavailable or behind, until it is overdue. */
     void retrying(Consumer<Consumer<Answer>> attempt, Consumer<Answer> done) {
-        retrying(attempt, done, System.nanoTime());
+        retrying(attempt, done, host.nanoTime());
     }
 
     private void retrying(Consumer<Consumer<Answer>> attempt, Consumer<Answer> done, long sinceNanos) {
