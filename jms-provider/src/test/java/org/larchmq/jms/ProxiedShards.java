@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.broker.administration.Administrator;
@@ -25,7 +26,7 @@ final class ProxiedShards implements AutoCloseable {
     private final Map<String, CutWire> wires = new HashMap<>();
     private final AtomicReference<Trap> trap = new AtomicReference<>();
 
-    private record Trap(String shard, int step, boolean isAfter, Runnable fault) {}
+    private record Trap(String shard, Predicate<ByteBuffer> frames, boolean isAfter, Runnable fault) {}
 
     ProxiedShards(Path directory) throws IOException {
         for (String shard : NAMES) {
@@ -57,16 +58,19 @@ final class ProxiedShards implements AutoCloseable {
     /** Runs a fault once: before a shard gets a step of a commit, or after it has answered and before the client knows. */
     CompletableFuture<Void> at(String shard, int step, boolean isAfter, Runnable fault) {
         CompletableFuture<Void> reached = new CompletableFuture<>();
-        trap.set(new Trap(shard, step, isAfter, () -> reached.complete(null)));
+        Predicate<ByteBuffer> isStep =
+                frame -> frame.get(0) == FrameType.CROSS_SHARD.code() && frame.get(1 + Integer.BYTES) == step;
+        trap.set(new Trap(shard, isStep, isAfter, () -> reached.complete(null)));
         return reached.thenRun(fault);
+    }
+
+    void beforeNextSend(String shard, Runnable fault) {
+        trap.set(new Trap(shard, frame -> frame.get(0) == FrameType.SEND.code(), false, fault));
     }
 
     private Runnable inspect(String shard, ByteBuffer frame) {
         Trap set = trap.get();
-        boolean matches = set != null
-                && set.shard.equals(shard)
-                && frame.get(0) == FrameType.CROSS_SHARD.code()
-                && frame.get(1 + Integer.BYTES) == set.step;
+        boolean matches = set != null && set.shard.equals(shard) && set.frames.test(frame);
         if (!matches || !trap.compareAndSet(set, null)) return null;
         if (set.isAfter) return set.fault;
         set.fault.run();

@@ -158,10 +158,6 @@ class ShardFailoverTest {
                 later.createProducer().send(events, "no group");
             }
             try (JMSContext later = failover("b").createContext()) {
-                assertThatThrownBy(
-                                () -> new LarchConnectionFactory("tcp://127.0.0.1:" + cluster.port("b") + "?clientId=x")
-                                        .createConnection())
-                        .hasMessageContaining("shard 'main'");
                 JMSConsumer audit = later.createSharedDurableConsumer(events, "audit");
                 assertThat(audit.receiveBody(String.class, SOON)).isEqualTo("no group");
 

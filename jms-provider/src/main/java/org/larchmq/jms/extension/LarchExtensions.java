@@ -165,18 +165,36 @@ public final class LarchExtensions {
      * @throws ResourceAllocationRuntimeException if more than 10,000 messages match; use {@link #find(String, String)}
      */
     public List<FoundMessage> find(String key) {
+        return with(access -> findOn(access, access.routes().shardNames(), key));
+    }
+
+    /** Like {@link #find(String)}, but skips and names the shards that are down, as {@code larchmq message find} does. */
+    public FindResult findOnReachableShards(String key) {
+        return with(access -> {
+            List<String> reachable = access.reachable();
+            List<String> missing = access.routes().shardNames().stream()
+                    .filter(shard -> !reachable.contains(shard))
+                    .toList();
+            return new FindResult(findOn(access, reachable, key), missing);
+        });
+    }
+
+    private static List<FoundMessage> findOn(ExtensionAccess access, List<String> shards, String key)
+            throws JMSException {
         List<FoundMessage> found = new ArrayList<>();
-        String next = "";
-        do {
-            FoundMessage.Page page = find(key, next);
-            found.addAll(page.messages());
-            if (found.size() > MAX_FOUND) {
-                throw Unchecked.of(JmsErrors.refused(
-                        ErrorCode.LIMIT_REACHED,
-                        "more than " + MAX_FOUND + " messages match; read them in pages with find(key, after)"));
-            }
-            next = page.next();
-        } while (!next.isEmpty());
+        for (String shard : shards) {
+            String next = "";
+            do {
+                FoundMessage.Page page = FoundMessage.Page.parse(access.find(shard, key, next));
+                found.addAll(page.messages());
+                if (found.size() > MAX_FOUND) {
+                    throw Unchecked.of(JmsErrors.refused(
+                            ErrorCode.LIMIT_REACHED,
+                            "more than " + MAX_FOUND + " messages match; read them in pages with find(key, after)"));
+                }
+                next = page.next();
+            } while (!next.isEmpty());
+        }
         return List.copyOf(found);
     }
 

@@ -159,10 +159,17 @@ public final class Schedule {
         return new Page(messages, next);
     }
 
-    /** Cancels all messages that a filter names. @param isDryRun whether they are only counted @return how many they are */
+    /**
+     * Cancels all messages that a filter names. On several shards it cancels nothing unless each of them has passed a dry run.
+     *
+     * @param isDryRun whether they are only counted
+     * @return how many they are
+     */
     public long cancelAll(Filter filter, boolean isDryRun) {
+        List<String> holders = shards.apply(filter.target());
+        if (!isDryRun && holders.size() > 1) holders.forEach(shard -> ask(shard, "count " + filter.operands("")));
         long messages = 0;
-        for (String shard : shards.apply(filter.target())) messages += cancelAll(shard, filter, isDryRun);
+        for (String shard : holders) messages += cancelAll(shard, filter, isDryRun);
         return messages;
     }
 

@@ -43,6 +43,7 @@ public final class Link {
     private volatile String shard; // null unless the cluster is sharded
     private volatile JMSException suspension;
     private volatile int failedAttempts;
+    private volatile boolean hasStoppedWaiting;
     private boolean isAttemptWanted;
 
     /** @param waitMillis how long a call waits for the connection to be restored; -1 for no limit */
@@ -85,6 +86,17 @@ public final class Link {
         lock.lock();
         try {
             suspension = why;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Until the next transport, calls wait for one attempt only, as without failover. For the link to one of several shards. */
+    public void stopWaiting() {
+        lock.lock();
+        try {
+            hasStoppedWaiting = true;
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -137,6 +149,7 @@ public final class Link {
         lock.lock();
         try {
             transport = by;
+            hasStoppedWaiting = false;
             lastFailure = null;
             isAttemptWanted = false;
             changed.signalAll();
@@ -207,13 +220,17 @@ public final class Link {
     public Transport usable() throws JMSException {
         Transport now = transport;
         if (now != null && now.end() == null && end == null) return now;
-        if (failsOver) return awaitRestored();
+        if (failsOver && !hasStoppedWaiting) return awaitRestored();
         if (shard == null) throw JmsErrors.again(now.end());
         awaitAttemptAfter(failedAttempts);
         if (end != null) throw JmsErrors.again(end);
         if (!isDown()) return transport;
         checkNotSuspended();
-        throw JmsErrors.failed(
+        throw unreachable();
+    }
+
+    private JMSException unreachable() {
+        return JmsErrors.failed(
                 ClientError.CONNECTION_LOST, "shard '" + shard + "' is unreachable" + lastAttempt(), lastFailure);
     }
 
@@ -230,6 +247,7 @@ public final class Link {
                 if (end != null) throw JmsErrors.again(end);
                 if (!isDown()) return transport;
                 checkNotSuspended();
+                if (hasStoppedWaiting) throw unreachable();
                 if (left <= 0) {
                     throw JmsErrors.failed(
                             ClientError.TIMEOUT,

@@ -39,6 +39,7 @@ public final class Reconnector {
     private final ClientOptions options;
     private final Connector connector;
     private final Restorer restorer;
+    private final Exhaustion exhaustion;
     private final Clock clock;
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile Thread thread;
@@ -63,17 +64,37 @@ public final class Reconnector {
         void restore(Transport to) throws JMSException;
     }
 
+    /** Runs once per outage when maxReconnectAttempts is used up. The attempts go on unless it throws. */
+    @FunctionalInterface
+    public interface Exhaustion {
+        void reached(JMSException why) throws JMSException;
+    }
+
     public Reconnector(LarchUri uri, Connector connector, Restorer restorer, Clock clock) {
-        this(uri, uri.brokers(), connector, restorer, clock);
+        this(
+                uri,
+                uri.brokers(),
+                connector,
+                restorer,
+                why -> {
+                    throw why;
+                },
+                clock);
     }
 
     /** @param ofUri empty for a shard whose addresses come from {@link #follow} alone */
     public Reconnector(
-            LarchUri uri, List<LarchUri.Address> ofUri, Connector connector, Restorer restorer, Clock clock) {
+            LarchUri uri,
+            List<LarchUri.Address> ofUri,
+            Connector connector,
+            Restorer restorer,
+            Exhaustion exhaustion,
+            Clock clock) {
         this.uri = uri;
         this.options = uri.options();
         this.connector = connector;
         this.restorer = restorer;
+        this.exhaustion = exhaustion;
         this.clock = clock;
 
         int first = options.randomize() && !ofUri.isEmpty()
@@ -338,7 +359,8 @@ public final class Reconnector {
             brokers.passOverLast();
         }
         int maxAttempts = options.maxReconnectAttempts();
-        for (int attempt = lost == null ? 0 : 1; maxAttempts < 0 || attempt <= maxAttempts; attempt++) {
+        for (int attempt = lost == null ? 0 : 1; ; attempt++) {
+            if (maxAttempts >= 0 && attempt - 1 == maxAttempts) exhaustion.reached(exhausted(maxAttempts, failure));
             if (!link.pause(moved != null || attempt == 0 ? 0 : pauses.nextNanos())) return;
             try {
                 if (restored(link, moved)) return;
@@ -353,8 +375,11 @@ public final class Reconnector {
             moved = null;
             if (redirects > 0) pauses = pauses(); // brokers are there, and will soon agree who leads
         }
+    }
+
+    private JMSException exhausted(int maxAttempts, JMSException failure) throws JMSSecurityException {
         refused.throwIfAny();
-        throw JmsErrors.failed(
+        return JmsErrors.failed(
                 ClientError.CONNECTION_LOST,
                 "the connection is lost and could not be restored in " + maxAttempts
                         + " attempts (maxReconnectAttempts); the last one failed with: " + failure.getMessage(),

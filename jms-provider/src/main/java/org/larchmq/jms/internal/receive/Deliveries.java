@@ -42,11 +42,11 @@ public final class Deliveries {
         browsers.remove(browser.id());
     }
 
-    /** The topics of the non-durable subscribers, which miss messages while they are disconnected. */
-    public List<LarchDestination> nonDurableTopics() {
+    /** The consumers of temporary destinations and the non-durable subscribers, which miss messages while they are disconnected. */
+    public List<ConsumerInbox> volatileConsumers() {
         return consumers.values().stream()
-                .filter(each -> each.creation().isNonDurableSubscriber())
-                .map(ConsumerInbox::destination)
+                .filter(each -> each.creation().isNonDurableSubscriber()
+                        || each.destination().kind().isTemporary())
                 .toList();
     }
 

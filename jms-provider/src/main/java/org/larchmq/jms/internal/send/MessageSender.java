@@ -231,6 +231,18 @@ public final class MessageSender {
         tracked.collectOutstanding(into);
     }
 
+    /** Fails the asynchronous sends that a lost transport has left unanswered, instead of sending them again. */
+    public void failUnconfirmed(String why) {
+        List<OutstandingSend> sends = new ArrayList<>();
+        collectOutstanding(sends);
+        sends.removeIf(OutstandingSend::isStale);
+        for (OutstandingSend send : sends) {
+            send.fail(JmsErrors.failed(
+                    ClientError.OUTCOME_UNKNOWN,
+                    "a message to " + send.target() + " may or may not be stored: " + why));
+        }
+    }
+
     void adopt(Sent stale, SendTarget target) throws JMSException {
         tracked.adopt(stale, target);
     }

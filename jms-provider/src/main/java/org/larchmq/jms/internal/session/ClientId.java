@@ -19,6 +19,7 @@ import org.larchmq.wire.Frames;
 final class ClientId {
     private volatile String value;
     private volatile boolean used;
+    private volatile boolean isClaimed;
 
     /** @param configured by the connection factory; empty for none */
     ClientId(String configured) {
@@ -28,6 +29,16 @@ final class ClientId {
     /** Null for none. */
     String value() {
         return value;
+    }
+
+    /** Takes note that main has accepted the id. Until then it is unique only on the shards that the connection uses. */
+    void claimed() {
+        isClaimed = true;
+    }
+
+    /** Whether a failed login on main shows that the id is another's. After a claim, the holder may be the lost transport. */
+    boolean isRefusedBy(JMSException failure) {
+        return !isClaimed && JmsErrors.is(ErrorCode.INVALID_CLIENT_ID, failure);
     }
 
     /** Takes note that the application has used the connection. */
@@ -55,15 +66,17 @@ final class ClientId {
             out.putInt(requestId).putShortString(id);
             FrameType.end(out, mark);
         };
-        ShardConnection main = shards.connected(Routes.MAIN);
-        main.link().callOrThrow(timeoutMillis, frame);
+        ShardConnection first = shards.isReachable(Routes.MAIN) ? shards.get(Routes.MAIN) : shards.any();
+        first.link().callOrThrow(timeoutMillis, frame);
+        if (first.name().equals(Routes.MAIN)) claimed();
         value = id;
         for (ShardConnection shard : shards.all()) {
-            if (shard == main) continue;
+            if (shard == first) continue;
             shard.ifConnected(on -> {
                 Frames.Reply reply = on.call(timeoutMillis, frame);
                 // The shard has not yet dropped the id's former holder. Each new login states the id again.
                 if (reply.code() != ErrorCode.OK) on.fail(JmsErrors.refused(reply.code(), reply.text()));
+                else if (shard.name().equals(Routes.MAIN)) claimed();
             });
         }
     }

@@ -57,12 +57,15 @@ final class ConnectionLife {
         if (core.link().end() != null) endKeepAlive();
     }
 
+    /** Logs in on main. If that is down, the attempts go on in the background, and a conflict then ends the connection. */
     private void claimClientId() throws JMSException {
         try {
-            shards.get(Routes.MAIN).connectNow();
+            if (shards.isReachable(Routes.MAIN)) return;
+            JMSException refusal = core.link().end();
+            if (refusal != null) throw JmsErrors.again(refusal);
         } catch (JMSException e) {
             close();
-            throw JmsErrors.prefixed("the client id could not be claimed on shard 'main'", e);
+            throw e;
         }
     }
 

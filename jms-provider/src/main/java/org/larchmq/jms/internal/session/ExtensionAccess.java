@@ -85,12 +85,17 @@ public final class ExtensionAccess {
         return session.connection().shards().routes();
     }
 
+    /** Returns the names of the reachable shards. If there is none, waits for one. */
+    public List<String> reachable() throws JMSException {
+        session.checkOpen();
+        return session.connection().shards().reachable(routes().shardNames()).stream()
+                .map(ShardConnection::name)
+                .toList();
+    }
+
     /** Returns the names of all shards, the reachable ones first. */
     public List<String> reachableFirst() throws JMSException {
-        session.checkOpen();
-        Set<String> names = new LinkedHashSet<>();
-        for (ShardConnection shard : session.connection().shards().reachable(routes().shardNames()))
-            names.add(shard.name());
+        Set<String> names = new LinkedHashSet<>(reachable());
         names.addAll(routes().shardNames());
         return List.copyOf(names);
     }

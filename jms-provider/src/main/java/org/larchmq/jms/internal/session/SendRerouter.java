@@ -13,7 +13,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.destination.LarchDestination;
-import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.SharedTimer;
@@ -169,15 +168,9 @@ final class SendRerouter implements SendTracking {
     private void failSendsToRemovedShards() {
         for (SessionParts parts : session.all()) {
             if (!parts.shard().link().isDown() || !parts.shard().isRemoved()) continue;
-            List<OutstandingSend> orphans = new ArrayList<>();
-            parts.sender().collectOutstanding(orphans);
-            orphans.removeIf(OutstandingSend::isStale);
-            for (OutstandingSend send : orphans) {
-                send.fail(JmsErrors.failed(
-                        ClientError.OUTCOME_UNKNOWN,
-                        "a message to " + send.target() + " may or may not be stored: shard '"
-                                + parts.shard().name() + "' was removed before its confirmation arrived"));
-            }
+            parts.sender()
+                    .failUnconfirmed(
+                            "shard '" + parts.shard().name() + "' was removed before its confirmation arrived");
         }
     }
 

@@ -56,6 +56,8 @@ final class ShardConnection {
     private final ReentrantLock restoring = new ReentrantLock();
 
     private volatile String name;
+    /** The client id that the latest login has stated. */
+    private volatile @Nullable String loginId;
 
     /** @param name empty for whichever shard the URL reaches */
     ShardConnection(ConnectionCore connection, String name, LarchUri uri, Dialer dialer, Link link) {
@@ -64,7 +66,12 @@ final class ShardConnection {
         this.dialer = dialer;
         this.link = link;
         reconnector = new Reconnector(
-                uri, name.isEmpty() ? uri.brokers() : List.of(), this::connect, this::restore, link.clock());
+                uri,
+                name.isEmpty() ? uri.brokers() : List.of(),
+                this::connect,
+                this::restore,
+                this::attemptsUsedUp,
+                link.clock());
         destinations = new BrokerDestinations(link, uri.options().requestTimeoutMillis());
         halfListeners = new HalfListeners(
                 new Halves(link, destinations, uri.options()), connection.halfGroups(), connection.trust());
@@ -119,11 +126,14 @@ final class ShardConnection {
 
     private Transport connect(LarchUri.Address broker) throws JMSException {
         String clientId = connection.clientId().value();
+        loginId = clientId;
         Events events = new Events();
         Transport made;
         try {
             made = dialer.dial(broker, clientId == null ? "" : clientId, events, reconnector::isDialing);
         } catch (JMSException e) {
+            if (name.equals(Routes.MAIN) && connection.clientId().isRefusedBy(e))
+                connection.giveUp(JmsErrors.prefixed("the client id could not be claimed on shard 'main'", e));
             // the shard that was to report on a lost one may be down too
             if (link.transport() == null && !name.isEmpty() && !(e instanceof Redirected))
                 connection.shards().keepInformed();
@@ -136,6 +146,8 @@ final class ShardConnection {
                     ClientError.CONNECT,
                     "the broker at " + made.peer() + " belongs to shard '" + made.shard() + "', not '" + name + "'");
         }
+        if (clientId != null && made.shard().equals(Routes.MAIN))
+            connection.clientId().claimed();
         CompressionChoice compression = connection.compression();
         if (!compression.isTaken(made.welcome().compressions())) {
             LOG.warn(
@@ -170,14 +182,29 @@ final class ShardConnection {
         else if (why instanceof Redirected) LOG.info("{}; redirecting the connection", why.getMessage());
         else LOG.warn("LMQ602 {}; reconnecting", why.getMessage());
         for (SessionParts session : sessions) session.inbox().detachIfLost();
+        if (!link.failsOver()) failVolatileConsumers(why);
         dial();
         connection.shards().keepInformed();
+    }
+
+    /** Goes on without failover for this shard until it is back, or throws if no other shard is reachable either. */
+    private void attemptsUsedUp(JMSException why) throws JMSException {
+        if (!connection.shards().reachesAnyBut(name)) throw why;
+        if (!link.failsOver()) return;
+        LOG.warn("LMQ652 Calls that need shard '{}' fail until it is back: {}", name, why.getMessage());
+        link.stopWaiting();
+        for (SessionParts session : sessions)
+            session.sender().failUnconfirmed("shard '" + name + "' was lost, and maxReconnectAttempts is used up");
+        failVolatileConsumers(why);
     }
 
     /** Moves everything to a new transport, or throws; then the next transport is tried. */
     private void restore(Transport to) throws JMSException {
         boolean isFirst = link.transport() == null;
         betweenRestores(() -> {
+            if (!Objects.equals(loginId, connection.clientId().value()))
+                throw JmsErrors.failed(
+                        ClientError.CONNECT, "the client id was set during the login, which is repeated");
             for (SessionParts session : sessions) session.inbox().detachIfLost();
             destinations.restore(to);
             halfListeners.restore(to);
@@ -247,10 +274,21 @@ final class ShardConnection {
                 .contains(name);
     }
 
-    /** Whether messages for this connection are lost with the transport, unless it fails over. */
-    boolean hasVolatileState() {
-        return !destinations.ownTemporaries().isEmpty()
-                || deliveries.nonDurableTopics().stream().anyMatch(this::hasPartitionOf);
+    /** Temporary destinations and non-durable subscriptions lose messages with the transport, so the application must be told. */
+    private void failVolatileConsumers(JMSException loss) {
+        if (connection.shards().isClosing()) return;
+        List<ConsumerInbox> affected = deliveries.volatileConsumers().stream()
+                .filter(each -> hasPartitionOf(each.destination()))
+                .toList();
+        if (affected.isEmpty() && destinations.ownTemporaries().isEmpty()) return;
+        JMSException why = JmsErrors.prefixed(
+                "the non-durable subscribers and temporary destinations on shard '" + name
+                        + "' are lost; create them again",
+                loss);
+        for (ConsumerInbox each : affected)
+            if (each.partitions() != null) each.partitions().fail(why);
+        connection.follower().wake();
+        connection.tellExceptionListener(why);
     }
 
     /** Stops reconnecting to a shard that is down, because the connection is closing. */

@@ -108,6 +108,13 @@ final class ShardConnections {
         return dial(name).link().awaitFirstAttempt();
     }
 
+    /** Whether another shard is connected, or can be. */
+    boolean reachesAnyBut(String lost) throws JMSException {
+        if (isAnyConnected()) return true;
+        for (String name : routes.shardNames()) if (!name.equals(lost) && isReachable(name)) return true;
+        return false;
+    }
+
     /** Returns those of the shards that are connected. If there is none, waits for the first one. */
     List<ShardConnection> reachable(List<String> names) throws JMSException {
         if (names.size() == 1) return List.of(connected(names.get(0)));
@@ -220,7 +227,7 @@ final class ShardConnections {
     boolean survivesLossOf(ShardConnection shard) {
         Link link = shard.link();
         if (isClosing) return isAnyConnected();
-        return link.failsOver() || link.reconnects() && isAnyConnected() && !shard.hasVolatileState();
+        return link.failsOver() || link.reconnects() && isAnyConnected();
     }
 
     /** Dials one more shard if none is connected, to learn whether the lost one has moved or was removed. */
