@@ -2,7 +2,9 @@ package org.larchmq.cluster.member;
 
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -17,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that this broker has formed a second cluster beside an established one, as {@code --bootstrap} does on a wiped disk.
  * Brokers of two clusters reject each other's links, so each rejection prompts a status query, which every release answers.
+ * The smaller cluster may have to stop. Otherwise, as after {@code --bootstrap} on every host, the other one is reported while it runs.
  * Confined to the shard's event loop; queries run on threads of their own.
  */
 @NullMarked
@@ -24,6 +27,7 @@ final class DuplicateClusterDetector {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
     private static final int MAX_QUERIES = 8;
     private static final long QUERY_INTERVAL_MILLIS = 500;
+    private static final long OWN_ADDRESS_INTERVAL_MILLIS = 10_000;
 
     private final ClusterSettings cluster;
     private final @Nullable TlsFiles tls;
@@ -31,6 +35,8 @@ final class DuplicateClusterDetector {
     private final Supplier<ClusterStatus> ownStatus;
     private final Consumer<RuntimeException> shutDown;
     private final Set<String> querying = new HashSet<>();
+    private final Set<String> otherClusters = new TreeSet<>();
+    private boolean hasCheckedOwnAddress;
     private volatile boolean closed;
 
     DuplicateClusterDetector(
@@ -48,6 +54,23 @@ final class DuplicateClusterDetector {
 
     /** Called when either end has rejected a link. */
     void linkRejected(String address) {
+        startQuery(address);
+    }
+
+    /** A copied cluster.advertise leads to another broker, to which no link is ever dialled. Call it periodically. */
+    void checkOwnAddress() {
+        if (hasCheckedOwnAddress || cluster.reach().advertise().isEmpty()) return;
+        ClusterStatus own = ownStatus.get();
+        hasCheckedOwnAddress = own.voters() > 0;
+        if (own.voters() == 1 && own.self().isVoter()) startQuery(own.self().address());
+    }
+
+    /** See {@link ClusterStatus#otherClusters}. */
+    List<String> otherClusters() {
+        return List.copyOf(otherClusters);
+    }
+
+    private void startQuery(String address) {
         if (closed || querying.size() >= MAX_QUERIES || !querying.add(address)) return;
         Thread thread = new Thread(() -> query(address), "larchmq-cluster-query");
         thread.setDaemon(true);
@@ -59,16 +82,43 @@ final class DuplicateClusterDetector {
             ClusterStatus other = Question.status(address, tls, cluster.reach().members());
             boolean isSameShard =
                     Question.shard(address, tls, cluster.reach().members()).equals(cluster.shard());
-            if (!closed && isSameShard) loop.execute(() -> compare(address, other));
+            if (!closed) loop.execute(() -> answered(address, other, isSameShard));
         } catch (IOException e) {
             LOG.debug("The broker at {} did not report its cluster", address, e);
+            if (!closed) loop.execute(() -> unanswered(address));
         } finally {
-            if (!closed) loop.executeLater(() -> querying.remove(address), QUERY_INTERVAL_MILLIS);
+            if (!closed) loop.executeLater(() -> endQuery(address), QUERY_INTERVAL_MILLIS);
         }
     }
 
-    private void compare(String address, ClusterStatus other) {
-        if (closed || !isDuplicate(ownStatus.get(), other)) return;
+    private void endQuery(String address) {
+        querying.remove(address);
+        if (otherClusters.contains(address)) startQuery(address);
+    }
+
+    private void unanswered(String address) {
+        otherClusters.remove(address);
+        // the broker that owns a copied address may start later
+        if (!closed && address.equals(ownStatus.get().self().address()))
+            loop.executeLater(() -> hasCheckedOwnAddress = false, OWN_ADDRESS_INTERVAL_MILLIS);
+    }
+
+    private void answered(String address, ClusterStatus other, boolean isSameShard) {
+        if (closed) return;
+        ClusterStatus own = ownStatus.get();
+        if (other.voters() == 0) unanswered(address); // it has not opened its log yet
+        else if (!isSameShard || !isSeparate(own, other)) otherClusters.remove(address);
+        else if (isDuplicate(own, other)) yieldTo(address, other);
+        else if (otherClusters.add(address))
+            LOG.warn(
+                    "LMQ526 The broker at {} belongs to a separate cluster named '{}', and the two share no messages."
+                            + " Remedy: {}",
+                    address,
+                    other.name(),
+                    ClusterStatus.OTHER_CLUSTER_REMEDY);
+    }
+
+    private void yieldTo(String address, ClusterStatus other) {
         close();
         LOG.error(
                 "LMQ525 Cluster '{}' is already established at {} with {} voters, and this broker"
@@ -85,14 +135,20 @@ final class DuplicateClusterDetector {
 
     /**
      * Only the smaller cluster yields, so two clusters never stop each other and a stale broker cannot stop a fully restored
-     * cluster. A replica in common means the same cluster, or one that {@code cluster recover} has made of it.
+     * cluster.
      */
     static boolean isDuplicate(ClusterStatus own, ClusterStatus other) {
-        if (!own.name().equals(other.name()) || !own.self().isVoter() || own.voters() >= other.voters()) return false;
-        if (own.countVoters(voter -> other.broker(voter.id()).isPresent()) > 0) return false;
+        if (!isSeparate(own, other) || own.voters() >= other.voters()) return false;
         boolean occupiesVoterAddress =
                 other.countVoters(voter -> voter.address().equals(own.self().address())) > 0;
         return occupiesVoterAddress || (own.voters() == 1 && other.hasLeader());
+    }
+
+    /** A replica in common means the same cluster, or one that {@code cluster recover} has made of it. */
+    private static boolean isSeparate(ClusterStatus own, ClusterStatus other) {
+        return own.name().equals(other.name())
+                && own.self().isVoter()
+                && own.countVoters(voter -> other.broker(voter.id()).isPresent()) == 0;
     }
 
     void close() {

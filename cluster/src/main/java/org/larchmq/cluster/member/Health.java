@@ -1,6 +1,7 @@
 package org.larchmq.cluster.member;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import org.larchmq.cluster.link.Card;
@@ -27,6 +28,7 @@ final class Health {
 
     private volatile long freeBytes = -1;
     private volatile boolean isLooking;
+    private List<String> otherClusters = List.of();
     private boolean drained;
     private boolean saidWrong;
 
@@ -109,6 +111,15 @@ final class Health {
 
     boolean isDrained() {
         return drained;
+    }
+
+    /** Keeps the findings of the {@link DuplicateClusterDetector} for the status. */
+    void otherClusters(List<String> addresses) {
+        otherClusters = addresses;
+    }
+
+    List<String> otherClusters() {
+        return otherClusters;
     }
 
     // ---- what follows

@@ -258,6 +258,8 @@ public final class Member {
         @Override
         public void connect(List<String> voterAddresses, Health health) {
             contacts.look(voterAddresses, health, names);
+            duplicates.checkOwnAddress();
+            health.otherClusters(duplicates.otherClusters());
             names.refreshSoon();
         }
 

@@ -68,7 +68,8 @@ final class StatusCollector {
                 view.serves() ? Objects.requireNonNull(view.life()).quorum().mark() : 0,
                 standing.members().stream().map(SharedSettings::of).anyMatch(SharedSettings::isFlushAsync),
                 standing.missing(),
-                brokers());
+                brokers(),
+                health.otherClusters());
     }
 
     private static ClusterStatus.LogState logState(Replicas replicas) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * @param asyncFlush      whether any broker confirms entries before it has flushed them
  * @param problem         why there is no leader, for people; otherwise empty
  * @param brokers         the reporting broker first
+ * @param otherClusters   the addresses of running brokers that belong to a separate cluster with this name and shard
  */
 @NullMarked
 public record ClusterStatus(
@@ -34,9 +35,17 @@ public record ClusterStatus(
         long committedOffset,
         boolean asyncFlush,
         String problem,
-        List<ReplicaStatus> brokers) {
+        List<ReplicaStatus> brokers,
+        List<String> otherClusters) {
+    /** What to do about {@link #otherClusters}. */
+    public static final String OTHER_CLUSTER_REMEDY =
+            "Keep one cluster. Stop the other brokers, move their data directories aside,"
+                    + " and start them with --seed, without --bootstrap, and each with its own cluster.advertise."
+                    + " To recover their messages, see 'Two clusters with one name' in the manual";
+
     public ClusterStatus {
         brokers = List.copyOf(brokers);
+        otherClusters = List.copyOf(otherClusters);
     }
 
     /** The end of a log, and the cluster's feature level as recorded in it. */
@@ -62,17 +71,24 @@ public record ClusterStatus(
     /** An address that two reachable brokers share. Only new brokers are refused for that, so that a cluster keeps its quorum. */
     public Optional<Advertised.Conflict> addressConflict() {
         List<Advertised> seen = new ArrayList<>();
-        for (ReplicaStatus broker : brokers) {
-            if (!broker.isReachable()) continue;
-            String toClients = broker.process()
-                    .map(ReplicaStatus.ProcessInfo::clientAddress)
-                    .orElse("");
-            var advertised = new Advertised(broker.address(), toClients);
+        for (Advertised advertised : advertised()) {
             Optional<Advertised.Conflict> conflict = advertised.conflictWith(seen);
             if (conflict.isPresent()) return conflict;
             seen.add(advertised);
         }
         return Optional.empty();
+    }
+
+    /** The addresses of the reachable brokers. */
+    public List<Advertised> advertised() {
+        return brokers.stream()
+                .filter(ReplicaStatus::isReachable)
+                .map(broker -> new Advertised(
+                        broker.address(),
+                        broker.process()
+                                .map(ReplicaStatus.ProcessInfo::clientAddress)
+                                .orElse("")))
+                .toList();
     }
 
     /** Whether stopping a replica would take away a quorum that the cluster has now. */

@@ -48,6 +48,7 @@ public final class StatusCodec {
         });
         if (status.fromLeader()) fields.put("committed", status.committedOffset());
         if (status.asyncFlush()) fields.put("flush", "async");
+        if (!status.otherClusters().isEmpty()) fields.put("otherClusters", String.join(",", status.otherClusters()));
         fields.put("problem", status.problem());
         return fields;
     }
@@ -105,13 +106,12 @@ public final class StatusCodec {
                         .filter(fields -> fields.containsKey("broker"))
                         .map(Row::new)
                         .map(StatusCodec::broker)
-                        .toList());
+                        .toList(),
+                row.list("otherClusters"));
     }
 
     private static ReplicaStatus broker(Row row) {
-        List<String> differing = row.find("otherSettings")
-                .map(names -> List.of(names.split(",", -1)))
-                .orElse(List.of());
+        List<String> differing = row.list("otherSettings");
         Optional<ProcessInfo> process = row.find("version")
                 .map(version -> new ProcessInfo(row.text("clients"), version, row.integer("featureLevel"), differing));
         Optional<Heartbeat> heartbeat = row.number("freeBytes")
@@ -145,6 +145,10 @@ public final class StatusCodec {
 
         String text(String name) {
             return find(name).orElse("");
+        }
+
+        List<String> list(String name) {
+            return find(name).map(items -> List.of(items.split(",", -1))).orElse(List.of());
         }
 
         boolean flag(String name) {

@@ -65,12 +65,39 @@ class SharedAddressTest {
     }
 
     @Test
-    void aJoinerOrANewShardWithTheClientAddressOfAnotherBrokerIsRefused() throws Exception {
-        String taken = first.card().clientAddress();
-        Extras copied = advertising("", taken);
+    void aJoinerAndANewShardMayShareTheClientAddressOfAnotherBroker() {
+        Extras balanced = advertising("", first.card().clientAddress());
 
-        assertRefused(members.begin(Options.joining(first), copied), "cluster.advertiseToClients", taken);
-        assertRefused(members.beginShard("b", Options.joining(first), copied), "cluster.advertiseToClients", taken);
+        TestMember leader = TestMembers.settled(List.of(first, members.start(Options.joining(first), balanced)));
+        members.beginShard("b", Options.joining(first), balanced).awaitJoined();
+
+        assertThat(StatusCodec.decode(leader.answer("status")).addressConflict())
+                .isEmpty();
+    }
+
+    @Test
+    void aCopyThatBootstrapsReportsTheClusterAtItsAdvertisedAddressUntilThatStops() {
+        TestMember copy = members.start(Options.first(), copyOf(first));
+
+        copy.awaitStatus("otherClusters=" + first.address());
+
+        first.close();
+        TestMember.await("the report ends", () -> !copy.answer("status").contains("otherClusters"));
+    }
+
+    @Test
+    void brokersThatBothBootstrappedReportEachOtherUntilOneJoins() {
+        TestMember alone = members.start(Options.first(), Extras.NONE);
+        TestMembers.leaderOf(List.of(alone)).close();
+        TestMember second = members.start(alone.options.seeds(List.of(first.address())), Extras.NONE);
+
+        first.awaitStatus("otherClusters=" + second.address());
+        second.awaitStatus("otherClusters=" + first.address());
+
+        second.close();
+        Options emptied = Options.joining(first).on(Options.first().disk(), second.port());
+        TestMembers.settled(List.of(first, members.start(emptied, Extras.NONE)));
+        TestMember.await("the report ends", () -> !first.answer("status").contains("otherClusters"));
     }
 
     @Test

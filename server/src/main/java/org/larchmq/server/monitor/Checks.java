@@ -7,6 +7,7 @@ import java.util.List;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.cluster.status.Advertised;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaStatus;
 import org.larchmq.cluster.status.ReplicaStore;
@@ -67,7 +68,7 @@ final class Checks {
         return Check.of(Name.READY, false, !reading.isReady(), detail, remedy);
     }
 
-    private static Check replicas(ClusterStatus cluster) {
+    static Check replicas(ClusterStatus cluster) {
         List<ReplicaStatus> voters =
                 cluster.brokers().stream().filter(ReplicaStatus::isVoter).toList();
         List<String> missing = voters.stream()
@@ -77,20 +78,32 @@ final class Checks {
         int inSync = voters.size() - missing.size();
         int wanted = Math.max(voters.size(), cluster.wantedVoters());
         String detail = "Replicas in sync: " + inSync + " of " + wanted + String.join("", missing);
+        if (!cluster.otherClusters().isEmpty())
+            return replicasWarning(
+                    detail + "; a separate cluster with this name runs at "
+                            + String.join(", ", cluster.otherClusters()),
+                    ClusterStatus.OTHER_CLUSTER_REMEDY);
         var conflict = cluster.addressConflict();
         if (conflict.isPresent())
-            return Check.of(
-                    Name.REPLICAS,
-                    true,
-                    false,
-                    detail + "; " + conflict.get().problem(),
-                    conflict.get().remedy());
+            return replicasWarning(
+                    detail + "; " + conflict.get().problem(), conflict.get().remedy());
+        var shared = Advertised.sharedClientAddress(cluster.advertised());
+        if (shared.isPresent() && inSync >= wanted)
+            return replicasWarning(
+                    detail + "; several brokers redirect clients to " + shared.get()
+                            + ", which works only if that address can reach every leader",
+                    "Unless it is a load balancer, give each broker its own cluster.advertiseToClients, and restart"
+                            + " the changed ones, one at a time");
         return Check.of(
                 Name.REPLICAS,
                 inSync < wanted,
                 false,
                 detail,
                 "Start or add brokers, or run 'larchmq cluster replace' for a lost disk; see 'larchmq cluster status'");
+    }
+
+    private static Check replicasWarning(String detail, String remedy) {
+        return new Check(Name.REPLICAS, Check.Status.WARNING, detail, remedy);
     }
 
     private static List<Check> store(StoreView store) {

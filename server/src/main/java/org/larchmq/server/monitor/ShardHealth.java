@@ -9,6 +9,7 @@ import org.larchmq.broker.Inspection;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.Views.TransactionView;
 import org.larchmq.broker.sharding.ShardStatus;
+import org.larchmq.cluster.status.Advertised;
 import org.larchmq.routing.PlacementRule;
 
 /**
@@ -115,6 +116,11 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
         for (ShardStatus each : shards)
             if (!problem(each).isEmpty()) problems.add("'" + each.shard().name() + "' " + problem(each));
         if (metadataLag() > 0) problems.add("'" + name + "' lacks " + Words.count(metadataLag(), "metadata version"));
+        Optional<String> shared = Advertised.sharedClientAddress(shards.stream()
+                .flatMap(each -> each.leader().stream())
+                .map(leader -> Advertised.of(leader.broker()))
+                .toList());
+        shared.ifPresent(address -> problems.add("several shards redirect clients to " + address));
         return List.of(
                 Check.of(
                         Check.Name.SHARDS,
@@ -123,7 +129,8 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
                         problems.isEmpty()
                                 ? "All " + shards.size() + " shards have a leader"
                                 : String.join("; ", problems),
-                        "See 'larchmq shard list'"),
+                        "See 'larchmq shard list'"
+                                + (shared.isEmpty() ? "" : ", and give each shard its own cluster.advertiseToClients")),
                 placementCheck(work),
                 Check.of(
                         Check.Name.TRANSACTIONS,
