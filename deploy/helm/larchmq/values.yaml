@@ -54,6 +54,19 @@ settings: {}
 # A pod reads this only when it starts: delete it after a change.
 maintenance: []
 
+# The Job that replaces the pods after an upgrade or rollback, each only while the others of its shard are ready.
+rollout:
+  # false leaves updates to Kubernetes, which can take the majority away while a pod is unready.
+  guarded: true
+  # An image with bash, sed and curl. Empty for the brokers' image.
+  image: ""
+  # For example, to match a network policy, or to keep out a sidecar that would never let the Job finish.
+  podLabels: {}
+  podAnnotations: {}
+  resources:
+    requests: {cpu: 50m, memory: 64Mi}
+    limits: {memory: 64Mi}
+
 # For the Prometheus Operator.
 serviceMonitor:
   enabled: false

@@ -18,8 +18,13 @@ metadata:
 spec:
   serviceName: {{ include "larchmq.name" . }}-brokers
   replicas: {{ .Values.replicas }}
-  # No broker is ready without a majority, so all start together. Update only while all pods are ready.
+  # No broker is ready without a majority, so all start together.
   podManagementPolicy: Parallel
+  {{- if include "larchmq.isGuarded" . }}
+  # With Parallel, a rolling update deletes a healthy pod while another one is down, so the rollout Job replaces the pods.
+  # The null removes the default that Kubernetes has added to an existing StatefulSet.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- end }}
   # An update waits until name caches have a pod's new address: that pod may lead as soon as the next one stops.
   minReadySeconds: 30
   selector:
