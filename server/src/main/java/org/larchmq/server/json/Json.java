@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -180,6 +182,18 @@ public final class Json {
             write(value, out);
         }
         return text.toString();
+    }
+
+    /** The fields that a record is written with, in their order. An optional one has the type of its value. */
+    public static Map<String, Class<?>> fieldTypes(Class<? extends Record> record) {
+        Map<String, Class<?>> types = new LinkedHashMap<>();
+        for (RecordComponent field : COMPONENTS.get(record)) {
+            Type type = field.getGenericType();
+            if (field.getType() == Optional.class) type = ((ParameterizedType) type).getActualTypeArguments()[0];
+            types.put(field.getName(), (Class<?>)
+                    (type instanceof ParameterizedType generic ? generic.getRawType() : type));
+        }
+        return types;
     }
 
     /** The name of an enum constant in JSON and on the command line. */

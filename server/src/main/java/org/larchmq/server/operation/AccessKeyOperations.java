@@ -30,16 +30,19 @@ public final class AccessKeyOperations {
     static List<Operation> all() {
         return List.of(
                 reading("accesskey list", "List access keys, without their secrets.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)
                         .paged()
                         .lists(AccessKeyView.class, call -> call.page(views(call.rules()))),
                 changing(
                                 "accesskey create",
                                 "Create an access key for RocketMQ clients. Its secret is shown only once.")
+                        .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(USER)
                         .answers(NewAccessKey.class, AccessKeyOperations::create),
                 destroying("accesskey delete", "Delete an access key. Its clients are refused from their next request.")
+                        .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(KEY)
                         .does(call -> AccessOperations.remove(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.larchmq.broker.access.ConsoleRole.ADMIN;
 import static org.larchmq.server.operation.Operation.*;
 
+import jakarta.jms.IllegalStateException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -88,6 +89,7 @@ public final class AccessOperations {
                                 Logins.Token.class,
                                 call -> call.services().logins().ticket(call.caller(), call.token())),
                 reading("user list", "List users.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)
                         .paged()
                         .lists(
@@ -99,11 +101,17 @@ public final class AccessOperations {
                                                 !user.verifier().isEmpty(),
                                                 user.limits()))),
                 changing("user set", "Add a user, or update the given fields of an existing one.")
+                        .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(USER, PASSWORD, ROLES, LIMITS, ONLY_NEW)
                         .does(AccessOperations::setUser),
-                destroying("user remove", "Remove a user.").by(ADMIN).with(USER).does(AccessOperations::removeUser),
+                destroying("user remove", "Remove a user.")
+                        .shards(ShardPlan.METADATA)
+                        .by(ADMIN)
+                        .with(USER)
+                        .does(AccessOperations::removeUser),
                 reading("role list", "List roles.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)
                         .paged()
                         .lists(
@@ -114,33 +122,39 @@ public final class AccessOperations {
                                                 role.isBuiltIn(),
                                                 role.grants().size()))),
                 changing("role add", "Add a role without permissions.")
+                        .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(ROLE)
                         .does(AccessOperations::addRole),
                 destroying("role remove", "Remove a role that no user has.")
+                        .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(ROLE)
                         .does(call -> remove(
                                 call, "role '" + call.get(ROLE) + "'", rules -> rules.withoutRole(call.get(ROLE)))),
                 reading("permission list", "List the permissions of all roles.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)
                         .paged()
                         .lists(GrantView.class, AccessOperations::grants),
                 changing("permission grant", "Grant a role permissions on destinations.")
+                        .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(ROLE, PERMISSIONS, PATTERN)
                         .does(call -> grant(call, true)),
                 changing("permission revoke", "Revoke permissions from a role.")
+                        .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(ROLE, PERMISSIONS, PATTERN)
                         .does(call -> grant(call, false)),
                 reading("permission test", "Check whether a user has a permission, and show the matching rule.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)
                         .with(USER, PERMISSION, Parameter.DESTINATION, LOOPBACK)
                         .answers(Verdict.class, AccessOperations::test),
                 reading("audit", "List this broker's audit log, newest first.")
                         .local()
-                        .scope(Scope.ONE_SHARD)
+                        .shards(ShardPlan.ONE_SHARD)
                         .by(ADMIN)
                         .with(SEARCH, Parameter.LEADER)
                         .paged()

@@ -56,12 +56,12 @@ public final class BrokerOperations {
     static List<Operation> all() {
         return List.of(
                 reading("overview", "Show the state of the broker, its totals and its checks.")
-                        .scope(Scope.SUMMARY)
+                        .shards(ShardPlan.summary(ShardedOverview.OVERVIEW, ShardedOverview::merge))
                         .answers(
                                 Monitor.Overview.class,
                                 call -> call.services().monitor().overview()),
                 reading("status", "Show resource usage against each limit, and what pins log segments.")
-                        .scope(Scope.ONE_SHARD)
+                        .shards(ShardPlan.ONE_SHARD)
                         .answers(Status.class, BrokerOperations::status),
                 reading("check", "Run the health checks.")
                         .local()
@@ -71,7 +71,8 @@ public final class BrokerOperations {
                                 "history",
                                 "Show the message rates of the last hour. The 50 busiest destinations are always sampled,"
                                         + " others from the first request.")
-                        .scope(Scope.SUMMARY)
+                        .shards(ShardPlan.summary(
+                                ShardedHistory.SAMPLE, (shards, answers) -> ShardedHistory.merge(answers)))
                         .with(OF)
                         .lists(History.Sample.class, BrokerOperations::history),
                 reading("settings", "List the effective settings and their sources.")

@@ -3,7 +3,9 @@ package org.larchmq.server.operation;
 import static org.larchmq.server.operation.Operation.*;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.ConsoleRole;
@@ -35,7 +37,7 @@ public final class ClientOperations {
             .or("");
     private static final Parameter<String> NAME_SEARCH =
             Parameter.text("search", "Only names that contain this text.").or("");
-    static final Parameter<Listings.SubscriptionOrder> SORT = Parameter.choice(
+    private static final Parameter<Listings.SubscriptionOrder> SORT = Parameter.choice(
                     "sort", "Sort order.", Listings.SubscriptionOrder.class)
             .or(Listings.SubscriptionOrder.LAG);
     private static final Parameter<Long> ID = Parameter.id("id", "The connection ID.");
@@ -56,35 +58,48 @@ public final class ClientOperations {
     /** A connection with its first hundred consumers. */
     public record ConnectionDetails(ConnectionView connection, List<ConsumerView> consumers) {}
 
+    private static final RowOrder ORDER = RowOrder.chosenBy(SORT, sort -> switch (sort) {
+        case LAG -> RowOrder.highestFirst("lag");
+        case TOPIC -> RowOrder.BY_DESTINATION;
+    });
+
+    private static final RecordMerge SUBSCRIPTION = RecordMerge.of(SubscriptionView.class)
+            .first("destination", "name", "client", "selector")
+            .anyTrue("durable", "shared", "noLocal", "consumerGroup", "wildcard")
+            .sum("lag", "unacknowledged")
+            .sumRates("consumedPerSecond")
+            .max("lagSeconds", "consumers")
+            .build();
+
     private ClientOperations() {}
 
     static List<Operation> all() {
         return List.of(
                 reading("subscription list", "List topic subscriptions, highest lag first.")
-                        .scope(Scope.TOTALS)
+                        .shards(ShardPlan.totals(ORDER, ClientOperations::identity, SUBSCRIPTION))
                         .with(OF_TOPIC, NAME_SEARCH, SORT)
                         .paged()
                         .lists(
                                 SubscriptionView.class,
                                 call -> call.list(all -> all.subscriptions(
-                                        ShardedLists.restrict(call, filter(call.get(OF_TOPIC))),
+                                        ShardedTotals.restrict(call, filter(call.get(OF_TOPIC))),
                                         call.get(NAME_SEARCH),
                                         call.get(SORT),
                                         call.after(),
                                         call.limit()))),
                 destroying("subscription delete", "Delete a durable subscription without consumers, and its messages.")
-                        .scope(Scope.SUBSCRIPTION)
+                        .shards(ShardPlan.SUBSCRIPTION)
                         .with(NAME, CLIENT)
                         .does(ClientOperations::unsubscribe),
                 reading("consumer list", "List consumers with their unacknowledged message counts.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.BY_SHARD))
                         .with(OF, CONNECTION)
                         .paged()
                         .lists(
                                 ConsumerView.class,
                                 call -> consumers(call, call.get(CONNECTION).orElse(0L))),
                 reading("connection list", "List the connections of messaging clients.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.BY_SHARD))
                         .with(SEARCH)
                         .paged()
                         .lists(
@@ -92,7 +107,7 @@ public final class ClientOperations {
                                 call -> call.list(
                                         all -> all.connections(call.get(SEARCH), call.after(), call.limit()))),
                 reading("connection show", "Show a connection and its consumers.")
-                        .scope(Scope.BY_ID)
+                        .shards(ShardPlan.BY_ID)
                         .with(ID)
                         .answers(
                                 ConnectionDetails.class,
@@ -100,16 +115,25 @@ public final class ClientOperations {
                                         connection(call),
                                         consumers(call, call.get(ID)).items())),
                 destroying("connection close", "Close a connection; its unacknowledged messages are redelivered.")
-                        .scope(Scope.BY_ID)
+                        .shards(ShardPlan.BY_ID)
                         .with(ID)
                         .does(ClientOperations::close),
                 Operation.changing(
                                 "connection admit",
                                 "Give the owner of a data directory a messaging login on all leaders for an hour; used by send and receive.")
-                        .scope(Scope.ANY_HOLDER)
+                        .shards(ShardPlan.ANY_HOLDER)
                         .by(ConsoleRole.ADMIN)
                         .with(LOGIN, VERIFIER)
                         .answers(Admission.class, ClientOperations::admit));
+    }
+
+    /** Nothing identifies an unnamed subscription across shards, so each of its partitions remains a row. */
+    private static Object identity(Map<String, Object> subscription) {
+        return "".equals(subscription.get("name"))
+                ? new Object()
+                : Stream.of("destination", "name", "client", "durable")
+                        .map(subscription::get)
+                        .toList();
     }
 
     private static Address checkTopic(Address address) {

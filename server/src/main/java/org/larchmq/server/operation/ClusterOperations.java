@@ -46,7 +46,7 @@ public final class ClusterOperations {
                         .with(Parameter.LEADER)
                         .answers(ClusterStatusView.class, call -> view(status(call))),
                 Operation.changing("cluster move", "Begin a leadership transfer.")
-                        .scope(Scope.OWN_SHARD)
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ConsoleRole.ADMIN)
                         .with(TO)
                         .answers(
@@ -61,7 +61,7 @@ public final class ClusterOperations {
                                 call -> change(
                                         call, ClusterRequest.of(call.get(END) ? Action.END_DRAIN : Action.DRAIN))),
                 Operation.changing("cluster remove", "Permanently remove or replace a replica. Repeat until done.")
-                        .scope(Scope.OWN_SHARD)
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ConsoleRole.ADMIN)
                         .with(REPLICA, REPLACEMENT)
                         .answers(
@@ -70,7 +70,7 @@ public final class ClusterOperations {
                                         call,
                                         new ClusterRequest(Action.REMOVE, call.get(REPLICA), call.get(REPLACEMENT)))),
                 Operation.changing("cluster upgrade", "Raise the feature level. Repeat until done.")
-                        .scope(Scope.OWN_SHARD)
+                        .shards(ShardPlan.OWN_SHARD)
                         .by(ConsoleRole.ADMIN)
                         .answers(ClusterChange.class, call -> change(call, ClusterRequest.of(Action.UPGRADE))));
     }

@@ -31,7 +31,7 @@ public final class DeduplicationOperations {
     static List<Operation> all() {
         return List.of(
                 Operation.revealing("destination ids", "Read the hashes in a deduplication window; used by export.")
-                        .scope(Scope.ANY_HOLDER)
+                        .shards(ShardPlan.ANY_HOLDER)
                         .on(Parameter.DESTINATION, Permission.BROWSE)
                         .with(FROM)
                         .answers(DeduplicationIds.class, DeduplicationOperations::read),
@@ -39,7 +39,7 @@ public final class DeduplicationOperations {
                 Operation.changing(
                                 "destination remember",
                                 "Fill an empty deduplication window, newest part first; used by import.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .with(Parameter.DESTINATION, TOTAL, HASHES, FROM)
                         .does(DeduplicationOperations::remember));
     }

@@ -3,7 +3,9 @@ package org.larchmq.server.operation;
 import static org.larchmq.server.operation.Operation.*;
 import static org.larchmq.server.operation.Parameter.DESTINATION;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Permission;
@@ -14,6 +16,7 @@ import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.message.Names;
 import org.larchmq.server.config.SettingPatterns;
+import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
 
@@ -28,7 +31,7 @@ public final class DestinationOperations {
             Parameter.text("search", "Only names that contain this text.").or("");
     private static final Parameter<Optional<Kind>> KIND =
             Parameter.choice("kind", "Only this kind.", Kind.class).optional();
-    static final Parameter<Listings.Order> SORT = Parameter.choice(
+    private static final Parameter<Listings.Order> SORT = Parameter.choice(
                     "sort", "Sort order; numbers descend.", Listings.Order.class)
             .or(Listings.Order.NAME);
     private static final Parameter<Address> PATTERN = Parameter.address(
@@ -46,17 +49,43 @@ public final class DestinationOperations {
     /** A destination with every setting that holds for it. */
     public record DestinationDetails(DestinationView figures, List<SettingView> settings) {}
 
+    private static final RowOrder ORDER = RowOrder.chosenBy(SORT, sort -> switch (sort) {
+        case NAME -> RowOrder.BY_DESTINATION;
+        case UNSETTLED -> RowOrder.highestFirst("unsettled");
+        case DELAYED -> RowOrder.highestFirst("delayed");
+        case CONSUMERS -> RowOrder.highestFirst("consumers");
+        case IN -> RowOrder.highestFirst("counts", "in");
+        case OUT -> RowOrder.highestFirst("counts", "out");
+        case IN_PER_SECOND -> RowOrder.highestFirst("inPerSecond");
+        case OUT_PER_SECOND -> RowOrder.highestFirst("outPerSecond");
+    });
+
+    private static final RecordMerge STATISTICS = RecordMerge.of(DestinationView.class)
+            .first("destination")
+            .sum("unsettled", "delayed", "ready", "unacknowledged")
+            .sumRates("inPerSecond", "outPerSecond")
+            .max("consumers", "subscriptions") // each is attached to every partition
+            .max("oldestSeconds")
+            .anyTrue("paused", "temporary", "forDeadLetters")
+            .nested("counts", Totals.COUNTS)
+            .build();
+
+    private static final RecordMerge DETAILS = RecordMerge.of(DestinationDetails.class)
+            .records(DestinationView.class, partitions -> Totals.ofPartitions(STATISTICS, partitions), "figures")
+            .first("settings")
+            .build();
+
     private DestinationOperations() {}
 
     static List<Operation> all() {
         return List.of(
                 reading("destination list", "List queues and topics with their statistics.")
-                        .scope(Scope.TOTALS)
+                        .shards(ShardPlan.totals(ORDER, ShardedTotals::destination, STATISTICS))
                         .with(SEARCH, KIND, SORT)
                         .paged()
                         .lists(DestinationView.class, DestinationOperations::list),
                 reading("destination show", "Show the statistics and settings of a destination.")
-                        .scope(Scope.SUMMARY)
+                        .shards(ShardPlan.summary(DETAILS, DestinationOperations::withPartitions))
                         .on(DESTINATION, Permission.MANAGE)
                         .answers(
                                 DestinationDetails.class,
@@ -64,33 +93,36 @@ public final class DestinationOperations {
                                         call.destination(call.get(DESTINATION)),
                                         settings(call, call.get(DESTINATION)))),
                 changing("destination create", "Create a queue or topic, unless it exists.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .on(DESTINATION, Permission.CREATE)
                         .does(DestinationOperations::create),
                 destroying("destination delete", "Delete an unused destination and its messages.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .on(DESTINATION, Permission.DELETE)
                         .does(DestinationOperations::delete),
                 changing("destination pause", "Pause delivery to consumers; producers can still send.")
-                        .scope(Scope.DESTINATION_METADATA)
+                        .shards(ShardPlan.DESTINATION_METADATA)
                         .on(DESTINATION, Permission.MANAGE)
                         .does(call -> pause(call, true)),
                 changing("destination resume", "Resume delivery to consumers.")
-                        .scope(Scope.DESTINATION_METADATA)
+                        .shards(ShardPlan.DESTINATION_METADATA)
                         .on(DESTINATION, Permission.MANAGE)
                         .does(call -> pause(call, false)),
                 // by role only: a setting can route messages to any other queue
                 changing(
                                 "destination set",
                                 "Change a destination setting at run time. It applies from the next message and survives restarts.")
+                        .shards(ShardPlan.METADATA)
                         .with(PATTERN, SETTING, VALUE, Parameter.DRY_RUN)
                         .does(DestinationOperations::set),
                 changing("destination unset", "Remove a run-time setting.")
+                        .shards(ShardPlan.METADATA)
                         .with(PATTERN, ANY_SETTING, Parameter.DRY_RUN)
                         .does(DestinationOperations::unset),
                 reading(
                                 "destination settings",
                                 "List the run-time settings, or the effective settings of one destination.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .with(ANY)
                         .paged()
                         .lists(
@@ -105,8 +137,21 @@ public final class DestinationOperations {
         Kind kind = call.get(KIND).orElse(null);
         Listings.Filter filter =
                 (isTopic, name) -> (kind == null || isTopic == (kind == Kind.TOPIC)) && name.contains(search);
-        return call.list(listings ->
-                listings.destinations(ShardedLists.restrict(call, filter), call.get(SORT), call.after(), call.limit()));
+        return call.list(listings -> listings.destinations(
+                ShardedTotals.restrict(call, filter), call.get(SORT), call.after(), call.limit()));
+    }
+
+    /** The partitions come directly after their totals, which is the order in which the command line prints them. */
+    private static Map<String, Object> withPartitions(ShardCall shards, ShardAnswers answers) {
+        Collection<Map<String, Object>> parts = answers.results().values();
+        Map<String, Object> merged = DETAILS.merge(parts);
+        Map<String, Object> details = Json.of(
+                "figures",
+                merged.get("figures"),
+                "partitions",
+                parts.stream().map(part -> part.get("figures")).toList());
+        details.putAll(merged);
+        return details;
     }
 
     private static List<SettingView> settings(Call call, Address of) {

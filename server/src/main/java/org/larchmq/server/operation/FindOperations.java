@@ -64,6 +64,16 @@ public final class FindOperations {
      */
     public record Timeline(List<EventView> items, String next, long droppedEvents, String note) {}
 
+    private static final RecordMerge TIMELINE = RecordMerge.of(Timeline.class)
+            .supplied("items", "next")
+            .sum("droppedEvents")
+            .derived(
+                    "note",
+                    page -> note(
+                            Totals.number(page, "droppedEvents"),
+                            ShardPager.items(page).isEmpty() && !ShardPager.hasMore(page)))
+            .build();
+
     private FindOperations() {}
 
     static List<Operation> all() {
@@ -71,7 +81,7 @@ public final class FindOperations {
                 Operation.revealing(
                                 "message find",
                                 "Find messages by id, key or correlation id in the destinations you may browse.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.BY_SHARD))
                         .by(ConsoleRole.NONE)
                         .with(KEY, ONLY_IN)
                         .paged()
@@ -79,7 +89,7 @@ public final class FindOperations {
                 Operation.revealing(
                                 "message trace",
                                 "Show the timeline of a message in the traced destinations you may browse.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.earliestFirst("time"), TIMELINE))
                         .by(ConsoleRole.NONE)
                         .with(ID, ONLY_IN)
                         .paged()
@@ -115,7 +125,7 @@ public final class FindOperations {
                 note(dropped, events.isEmpty() && page.next().isEmpty()));
     }
 
-    static String note(long dropped, boolean isEmpty) {
+    private static String note(long dropped, boolean isEmpty) {
         String note = "";
         if (dropped > 0) {
             note = "The timeline may have gaps: the broker has dropped " + Words.count(dropped, "trace event")

@@ -63,7 +63,7 @@ public final class Gateway {
 
     /** Runs this shard's part of a call. It is never passed on. */
     static Object runPart(Call call) {
-        checkArguments(call, Set.of(ShardedLists.LOOKUP));
+        checkArguments(call, Set.of(ShardedTotals.LOOKUP));
         authorize(call);
         call.services().node().administrator(); // only its leader speaks for a shard
         Object result = run(call);

@@ -65,20 +65,20 @@ final class JobOperations {
                 destroying(
                                 "destination purge",
                                 "Delete all pending messages of a queue or subscription, except unacknowledged and delayed ones.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .on(SOURCE, Permission.MANAGE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(DELETE_RATE)
                         .does(call -> change(call, Change.DELETE)),
                 destroying("message delete", "Delete the messages of a queue or subscription that match.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .on(SOURCE, Permission.CONSUME)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(FILTERS)
                         .with(DELETE_RATE)
                         .does(call -> change(call, Change.DELETE)),
                 destroying("message move", "Move messages to another queue.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.everyHolderInto(TARGET))
                         .on(SOURCE, Permission.CONSUME)
                         .on(TARGET, Permission.SEND)
                         .with(SUBSCRIPTION, CLIENT)
@@ -86,7 +86,7 @@ final class JobOperations {
                         .with(RATE)
                         .does(call -> change(call, Change.MOVE)),
                 destroying("message copy", "Copy messages to another queue, with their JMSMessageID.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.everyHolderInto(TARGET))
                         .on(SOURCE, Permission.BROWSE)
                         .on(TARGET, Permission.SEND)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
@@ -95,18 +95,18 @@ final class JobOperations {
                         .does(call -> change(call, Change.COPY)),
                 // by role only: the messages go to destinations that the request does not name
                 destroying("message redrive", "Redrive dead letters to their original queue or subscription.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .with(QUEUE)
                         .with(FILTERS)
                         .with(RATE)
                         .does(call -> change(call, Change.REDRIVE)),
                 reading("job list", "List the last 100 jobs.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.latestFirst("started")))
                         .lists(
                                 JobView.class,
                                 call -> Page.of(call.services().jobs().all())),
                 reading("job show", "Show the progress of a job. Another user's job requires the role viewer.")
-                        .scope(Scope.BY_ID)
+                        .shards(ShardPlan.BY_ID)
                         .by(ConsoleRole.NONE)
                         .with(ID, WAIT)
                         .answers(
@@ -115,7 +115,7 @@ final class JobOperations {
                                         .jobs()
                                         .await(ownOr(call, ConsoleRole.VIEWER), 1000 * call.get(WAIT))),
                 changing("job cancel", "Cancel a job. Another user's job requires the role operator.")
-                        .scope(Scope.BY_ID)
+                        .shards(ShardPlan.BY_ID)
                         .by(ConsoleRole.NONE)
                         .with(ID)
                         .does(JobOperations::cancel));

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.MessageFilter;
@@ -121,6 +122,17 @@ public final class MessageOperations {
     /** @param grouped how many of the dead letters are in the groups */
     public record DeadLetters(long messages, long grouped, List<DeadGroup> groups) {}
 
+    private static final String[] DEAD_GROUP_KEY = {"queue", "origin", "reason", "cause", "exception"};
+    private static final RecordMerge DEAD_GROUP = RecordMerge.of(DeadGroup.class)
+            .first(DEAD_GROUP_KEY)
+            .first("rootCause")
+            .sum("messages")
+            .build();
+    private static final RecordMerge DEAD_LETTERS = RecordMerge.of(DeadLetters.class)
+            .sum("messages", "grouped")
+            .list("groups", MessageOperations::mergeGroups)
+            .build();
+
     private MessageOperations() {}
 
     static List<Operation> all() {
@@ -128,31 +140,31 @@ public final class MessageOperations {
                 revealing(
                                 "message browse",
                                 "List the messages of a queue or subscription in the order of delivery, without taking them.")
-                        .scope(Scope.MESSAGES)
+                        .shards(ShardPlan.MESSAGES)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(SELECTOR, ORIGIN, ABOUT, CAUSE, REASON, EXCEPTION, FROM, BEFORE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
                 revealing("message show", "Show a message with the first 64 KiB of its body.")
-                        .scope(Scope.BY_ID)
+                        .shards(ShardPlan.BY_ID)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(PLACE, ID)
                         .answers(MessageDetails.class, MessageOperations::show),
                 revealing("message body", "Download the body of a message.")
-                        .scope(Scope.BY_ID)
+                        .shards(ShardPlan.BY_ID)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(PLACE, ID, PART)
                         .answers(BodyPart.class, MessageOperations::body),
                 changing("message send", "Send a persistent text message.")
-                        .scope(Scope.SEND)
+                        .shards(ShardPlan.SEND)
                         .on(DESTINATION, Permission.SEND)
                         .with(TEXT, PROPERTIES, PRIORITY, CORRELATION_ID, REPLY_TO, DELAY)
                         .does(MessageOperations::send),
                 revealing("message dead", "Count the dead letters of all queues by origin, reason and cause.")
-                        .scope(Scope.SUMMARY)
+                        .shards(ShardPlan.summary(DEAD_LETTERS))
                         .with(BY)
                         .answers(DeadLetters.class, MessageOperations::dead));
     }
@@ -289,5 +301,17 @@ public final class MessageOperations {
         groups.sort(Comparator.comparingLong(DeadGroup::messages).reversed());
         return new DeadLetters(
                 all, groups.stream().mapToLong(DeadGroup::messages).sum(), groups);
+    }
+
+    private static List<Map<String, Object>> mergeGroups(List<Map<String, Object>> ofAllShards) {
+        Map<List<Object>, List<Map<String, Object>>> groups = new LinkedHashMap<>();
+        for (Map<String, Object> group : ofAllShards) {
+            groups.computeIfAbsent(Stream.of(DEAD_GROUP_KEY).map(group::get).toList(), key -> new ArrayList<>())
+                    .add(group);
+        }
+        return groups.values().stream()
+                .map(DEAD_GROUP::merge)
+                .sorted(Comparator.comparing(group -> -Totals.number(group, "messages")))
+                .toList();
     }
 }

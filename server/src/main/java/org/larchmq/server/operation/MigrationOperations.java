@@ -33,21 +33,21 @@ final class MigrationOperations {
     static List<Operation> all() {
         return List.of(
                 Operation.reading("migration show", "Show how far a topic has been copied from RocketMQ.")
-                        .scope(Scope.BY_ID)
+                        .shards(ShardPlan.BY_ID)
                         .on(TOPIC, Permission.BROWSE)
                         .answers(MigrationView.class, MigrationOperations::show),
                 Operation.changing("migration store", "Store messages at their RocketMQ offsets; used by import.")
-                        .scope(Scope.MAIN)
+                        .shards(ShardPlan.MAIN)
                         .with(TOPIC, STEPS, TransferOperations.UPLOAD)
                         .does(MigrationOperations::store),
                 Operation.changing("migration commit", "Give a group its RocketMQ offsets; used by import.")
-                        .scope(Scope.MAIN)
+                        .shards(ShardPlan.MAIN)
                         .with(TOPIC, GROUP, OFFSETS)
                         .does(MigrationOperations::commit),
                 Operation.changing(
                                 "migration renumber",
                                 "Start an unused topic at RocketMQ offsets that no other broker has used; used by import.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .with(TOPIC)
                         .does(MigrationOperations::renumber));
     }

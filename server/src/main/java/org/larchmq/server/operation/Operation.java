@@ -22,7 +22,7 @@ public record Operation(
         String summary,
         Effect effect,
         boolean isLocal,
-        Scope scope,
+        ShardPlan plan,
         ConsoleRole role,
         List<Need> needs,
         List<Parameter<?>> parameters,
@@ -43,6 +43,35 @@ public record Operation(
 
     /** A permission on the destination that a parameter names. */
     public record Need(Permission permission, Parameter<Address> on) {}
+
+    /** @throws IllegalStateException unless the operation has a plan that can merge its result */
+    public Operation {
+        if (!plan.canMerge(result, isList)) {
+            throw new IllegalStateException("'" + name + "' answers with " + result.getSimpleName()
+                    + ", but its shard plan merges " + plan.result().getSimpleName());
+        }
+    }
+
+    /** @deprecated A scope does not say how to merge, so the operation runs on one shard. Use {@link Operations#named}. */
+    @Deprecated
+    public Operation(
+            String name,
+            String summary,
+            Effect effect,
+            boolean isLocal,
+            Scope scope,
+            ConsoleRole role,
+            List<Need> needs,
+            List<Parameter<?>> parameters,
+            Class<?> result,
+            boolean isList,
+            Function<Call, ?> handler) {
+        this(name, summary, effect, isLocal, ShardPlan.onSelf(scope), role, needs, parameters, result, isList, handler);
+    }
+
+    public Scope scope() {
+        return plan.scope();
+    }
 
     public String method() {
         return changes() ? "POST" : "GET";
@@ -94,13 +123,12 @@ public record Operation(
         private final List<Parameter<?>> parameters = new ArrayList<>();
         private ConsoleRole role = ConsoleRole.OPERATOR;
         private boolean isLocal;
-        private Scope scope;
+        private ShardPlan plan;
 
         private Builder(String name, String summary, Effect effect) {
             this.name = name;
             this.summary = summary;
             this.effect = effect;
-            this.scope = effect == Effect.READS || effect == Effect.REVEALS ? Scope.OWN_SHARD : Scope.METADATA;
         }
 
         Builder by(ConsoleRole lowest) {
@@ -121,11 +149,12 @@ public record Operation(
 
         Builder local() {
             isLocal = true;
-            return scope(Scope.OWN_SHARD);
+            return shards(ShardPlan.OWN_SHARD);
         }
 
-        Builder scope(Scope shards) {
-            scope = shards;
+        /** Required, unless the operation is {@link #local}. */
+        Builder shards(ShardPlan declared) {
+            plan = declared;
             return this;
         }
 
@@ -146,14 +175,15 @@ public record Operation(
         }
 
         private Operation build(Class<?> result, boolean isList, Function<Call, ?> handler) {
+            if (plan == null) throw new IllegalStateException("'" + name + "' must declare how it runs on shards");
             if (effect == Effect.DESTROYS) with(Parameter.DRY_RUN);
-            if (scope.takesShard()) with(Parameter.SHARD);
+            if (plan.scope().takesShard()) with(Parameter.SHARD);
             return new Operation(
                     name,
                     summary,
                     effect,
                     isLocal,
-                    scope,
+                    plan,
                     role,
                     List.copyOf(needs),
                     List.copyOf(parameters),

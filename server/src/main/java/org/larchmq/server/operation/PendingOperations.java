@@ -56,22 +56,23 @@ final class PendingOperations {
     static List<Operation> all() {
         return List.of(
                 reading("schedule list", "List scheduled messages, earliest first.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.earliestFirst("due")))
                         .with(TO, FROM, BEFORE)
                         .paged()
                         .lists(ScheduledView.class, call -> Scan.page(scheduled(call), call.after(), call.limit())),
                 destroying("schedule cancel", "Cancel one delayed message, or all that match.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER.unless(
+                                call -> call.get(ONE).isPresent(), ShardPlan.ANY_HOLDER))
                         .with(ONE, TO, FROM, BEFORE, JobOperations.DELETE_RATE)
                         .does(PendingOperations::cancel),
                 changing("schedule move", "Reschedule a delayed message.")
-                        .scope(Scope.ANY_HOLDER)
+                        .shards(ShardPlan.ANY_HOLDER)
                         .with(MESSAGE, DUE)
                         .does(PendingOperations::move),
                 reading(
                                 "transactions list",
                                 "List prepared (in-doubt) XA branches and pending transactional (half) messages.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.BY_SHARD))
                         .paged()
                         .lists(
                                 TransactionView.class,
@@ -79,14 +80,14 @@ final class PendingOperations {
                 destroying(
                                 "transactions commit",
                                 "Commit manually (heuristically), when the transaction manager or producer will not return.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .with(TRANSACTION)
                         .does(call -> decide(
                                 call, "commit", "Committed", changes -> changes.decide(call.get(TRANSACTION), true))),
                 destroying(
                                 "transactions rollback",
                                 "Roll back manually (heuristically), when the transaction manager or producer will not return.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .with(TRANSACTION)
                         .does(call -> decide(
                                 call,
@@ -94,27 +95,27 @@ final class PendingOperations {
                                 "Rolled back",
                                 changes -> changes.decide(call.get(TRANSACTION), false))),
                 destroying("transactions forget", "Forget a heuristically completed XA branch.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(ShardPlan.EVERY_HOLDER)
                         .with(TRANSACTION)
                         .does(call ->
                                 decide(call, "forget", "Forgot", changes -> changes.forget(call.get(TRANSACTION)))),
                 revealing(
                                 "keys list",
                                 "List the message groups (JMSXGroupID) that are assigned to consumers or blocked after a failure.")
-                        .scope(Scope.ROWS)
+                        .shards(ShardPlan.rows(RowOrder.BY_SHARD))
                         .with(OWNER, CLIENT)
                         .paged()
                         .lists(
                                 KeyView.class,
                                 call -> call.read(shard -> shard.keys(owner(call), call.afterNumber(), call.limit()))),
                 changing("keys retry", "Redeliver the first message of a blocked message group now.")
-                        .scope(Scope.ANY_HOLDER)
+                        .shards(ShardPlan.ANY_HOLDER)
                         .with(OWNER, KEY, CLIENT)
                         .does(call -> decideKey(call, false)),
                 changing(
                                 "keys deadletter",
                                 "Dead-letter the first message of a blocked message group, so that the group continues.")
-                        .scope(Scope.ANY_HOLDER)
+                        .shards(ShardPlan.ANY_HOLDER)
                         .with(OWNER, KEY, CLIENT)
                         .does(call -> decideKey(call, true)));
     }

@@ -44,17 +44,25 @@ final class ReplayOperations {
                     "destination", "Only this queue, or topic://NAME.")
             .optional();
 
+    private static final RecordMerge RETENTION = RecordMerge.of(Views.RetentionView.class)
+            .first("destination")
+            .sum("messages", "sizeBytes")
+            .latest("since") // a replay is complete only within the range of every partition
+            .anyTrue("truncated")
+            .build();
+
     private ReplayOperations() {}
 
     static List<Operation> all() {
         return List.of(
                 reading("destination retention", "List how much each destination retains, and how far back.")
-                        .scope(Scope.TOTALS)
+                        .shards(ShardPlan.totals(
+                                RowOrder.highestFirst("sizeBytes"), ShardedTotals::destination, RETENTION))
                         .with(ONLY)
                         .paged()
                         .lists(Views.RetentionView.class, ReplayOperations::retentions),
                 destroying("seek", "Deliver retained messages again to a queue or durable subscription.")
-                        .scope(Scope.EVERY_HOLDER)
+                        .shards(new ShardPlan(Scope.EVERY_HOLDER, Outcome.class, ReplayOperations::seekOnShards))
                         .on(DESTINATION, Permission.MANAGE)
                         .with(TO, SUBSCRIPTION, CLIENT, DISCONNECT)
                         .does(ReplayOperations::seek));
@@ -87,7 +95,7 @@ final class ReplayOperations {
         Optional<Address> only = call.get(ONLY);
         Listings.Filter filter = (isTopic, name) -> only.isEmpty() || only.get().equals(new Address(isTopic, name));
         return call.list(
-                listings -> listings.retentions(ShardedLists.restrict(call, filter), call.after(), call.limit()));
+                listings -> listings.retentions(ShardedTotals.restrict(call, filter), call.after(), call.limit()));
     }
 
     private static Outcome seek(Call call) {
@@ -104,5 +112,14 @@ final class ReplayOperations {
         }
         result.warnings().forEach(summary::add);
         return call.outcome("rewind", "Rewound", summary.toString(), result.messages());
+    }
+
+    private static Map<String, Object> seekOnShards(ShardCall shards) {
+        if (shards.holders().size() > 1 && shards.call().get(TO).messageId().isPresent()) {
+            throw AdminError.BAD_REQUEST.because(
+                    "a message id is a position in one partition only",
+                    "seek all partitions to the time that 'larchmq message find' shows, or one with --shard");
+        }
+        return ShardedChanges.onEveryHolder(shards);
     }
 }

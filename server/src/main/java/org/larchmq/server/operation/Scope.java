@@ -5,13 +5,13 @@ import org.jspecify.annotations.NullMarked;
 /** Which shards answer an operation, and how their answers combine. "Holders" are the shards of the destination named, or all. */
 @NullMarked
 public enum Scope {
-    /** The shard of the broker that is asked, from its copy of the metadata. The default for reads. */
+    /** The shard of the broker that is asked, from its copy of the metadata. */
     OWN_SHARD,
     /** The shard main. */
     MAIN,
     /** The shard main, which changes a durable subscription on all its shards. A dry run samples each of them. */
     SUBSCRIPTION,
-    /** The shard main, which then waits for the other shards' copies. The default for changes. */
+    /** The shard main, which then waits for the other shards' copies. */
     METADATA,
     /** Like {@link #METADATA}, for a destination that must exist on one of its holders. */
     DESTINATION_METADATA,

@@ -87,6 +87,7 @@ public final class ShardOperations {
     static List<Operation> all() {
         return List.of(
                 reading("shard list", "List the shards with their leaders, replicas and backlogs.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .lists(ShardListing.ShardView.class, ShardListing::list),
                 onMain(
                         changing(
@@ -102,11 +103,12 @@ public final class ShardOperations {
                                 .removeShard(call.get(NAME), call.get(ABANDON), call.isDryRun())
                                 .exceptionally(ShardOperations::refuseWithWholeList)),
                 changing("shard replace", "Accept a restored or recovered shard in place of the lost one.")
-                        .scope(Scope.MAIN)
+                        .shards(ShardPlan.MAIN)
                         .by(ConsoleRole.ADMIN)
                         .with(NAME, WITHOUT_ALL)
                         .does(ShardOperations::replace),
                 reading("placement list", "List the placement rules. Destinations without one are on main.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .lists(
                                 RuleView.class,
                                 call -> Page.of(routes(call).rules().stream()
@@ -115,6 +117,7 @@ public final class ShardOperations {
                                         .map(ShardOperations::view)
                                         .toList())),
                 reading("placement show", "Show the rule that applies, and what its change is waiting for.")
+                        .shards(ShardPlan.OWN_SHARD)
                         .with(SHOWN)
                         .answers(RuleDetails.class, ShardOperations::show),
                 onMain(
@@ -151,7 +154,7 @@ public final class ShardOperations {
                                 .prune(call.get(PATTERN), call.isDryRun())
                                 .exceptionally(ShardOperations::refuseWithWholeList)),
                 reading("move show", "Show how far the move of messages between shards is, and what it is waiting for.")
-                        .scope(Scope.MAIN)
+                        .shards(ShardPlan.MAIN)
                         .answers(MoveView.class, call -> {
                             PlacementResult result = call.services()
                                     .node()
@@ -173,7 +176,7 @@ public final class ShardOperations {
 
     private static Operation onMain(
             Operation.Builder operation, BiFunction<Call, PlacementAdmin, CompletableFuture<PlacementResult>> change) {
-        return operation.scope(Scope.MAIN).by(ConsoleRole.ADMIN).answers(ShardChange.class, call -> {
+        return operation.shards(ShardPlan.MAIN).by(ConsoleRole.ADMIN).answers(ShardChange.class, call -> {
             PlacementResult result = call.services().node().ask(shard -> change.apply(call, shard.placement()));
             List<String> changing = routes(call).rules().stream()
                     .filter(rule -> !result.isDone() && !call.isDryRun() && rule.isChanging() && concerns(call, rule))

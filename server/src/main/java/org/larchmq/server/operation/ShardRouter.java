@@ -9,7 +9,7 @@ import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
 
-/** Answers a call for the whole cluster, as its {@link Scope} says. Runs on the leader of any shard. */
+/** Answers a call for the whole cluster, as its {@link ShardPlan} says. Runs on the leader of any shard. */
 @NullMarked
 final class ShardRouter {
     private static final long COPY_TIMEOUT_MILLIS = 5_000;
@@ -21,28 +21,11 @@ final class ShardRouter {
         ShardCall shards = ShardCall.of(call);
         Optional<String> named = namedShard(shards);
         if (!shards.routes().isSharded()) return Optional.empty();
-        if (named.isPresent()) return Optional.of(ShardedChanges.onShard(shards, named.get()));
+        ShardPlan plan = call.operation().plan();
         return Optional.of(
-                switch (call.operation().scope()) {
-                    case OWN_SHARD, ONE_SHARD -> shards.ask(shards.self(), Map.of());
-                    case MAIN, METADATA, BY_ID -> shards.ask(Routes.MAIN, Map.of());
-                    case DESTINATION_METADATA -> {
-                        shards.other("destination show", call.arguments())
-                                .askHolders()
-                                .any();
-                        yield shards.ask(Routes.MAIN, Map.of());
-                    }
-                    case SUBSCRIPTION -> ShardedChanges.ofSubscription(shards);
-                    case ANY_HOLDER -> shards.askHolders().any();
-                    case EVERY_HOLDER -> ShardedChanges.onEveryHolder(shards);
-                    case SEND -> ShardedSends.send(shards);
-                    case IMPORT -> ShardedSends.importBatch(shards);
-                    case MESSAGES -> ShardedLists.messages(shards);
-                    case SCAN -> ShardedLists.scan(shards);
-                    case ROWS -> ShardedLists.rows(shards);
-                    case TOTALS -> ShardedLists.totals(shards);
-                    case SUMMARY -> ShardedSummaries.of(shards);
-                });
+                named.isPresent()
+                        ? plan.onShard().apply(shards, named.get())
+                        : plan.onCluster().apply(shards));
     }
 
     /** The shard that the argument 'shard', a place or a connection id stands for. */

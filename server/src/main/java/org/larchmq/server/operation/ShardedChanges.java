@@ -16,21 +16,19 @@ import org.larchmq.server.monitor.AdminException;
 /** Makes a change on several shards. It is not atomic, so a destructive one is first tried on all of them as a dry run. */
 @NullMarked
 final class ShardedChanges {
+    static final RecordMerge OUTCOME = RecordMerge.of(Outcome.class)
+            .supplied("summary")
+            .sum("count")
+            .list("sample", ShardedChanges::sample)
+            .first("job")
+            .build();
+
     private ShardedChanges() {}
 
     static Map<String, Object> onEveryHolder(ShardCall shards) {
         Call call = shards.call();
         Collection<String> holders = shards.holders();
-        if (call.operation().name().equals("schedule cancel")
-                && call.arguments().containsKey("id"))
-            return shards.askHolders().any();
-        if (call.arguments().get("target") instanceof String target) prepareTarget(shards, Address.parse(target));
         if (holders.size() > 1 && call.operation().effect() == Operation.Effect.DESTROYS) {
-            if (call.arguments().get("to") instanceof String position && position.startsWith("ID:")) {
-                throw AdminError.BAD_REQUEST.because(
-                        "a message id is a position in one partition only",
-                        "seek all partitions to the time that 'larchmq message find' shows, or one with --shard");
-            }
             ShardAnswers dryRun = shards.ask(holders, shard -> Map.of(Parameter.DRY_RUN.name(), true))
                     .requireAll();
             Map<String, Object> expected = combine(dryRun);
@@ -51,26 +49,23 @@ final class ShardedChanges {
     }
 
     /** Runs a call on one shard, where the partition of a target queue may not exist yet. */
-    static Map<String, Object> onShard(ShardCall shards, String shard) {
-        if (shards.call().arguments().get("target") instanceof String name) {
-            Address target = Address.parse(name);
-            if (!shards.routes().readers(target.kind(), target.name()).contains(shard)) {
-                throw AdminError.CONFLICT.because(
-                        target + " is not on shard " + shard + ", and stored messages stay on their shard",
-                        "choose a target on the same shard, or use 'larchmq export' and 'larchmq import'");
-            }
-            try {
-                return shards.ask(shard, Map.of());
-            } catch (AdminException e) {
-                if (e.error() != AdminError.NOT_FOUND) throw e;
-                ShardedSends.createPartitions(shards, target, Set.of(shard));
-            }
+    static Map<String, Object> onShardInto(ShardCall shards, String shard, Address target) {
+        if (!shards.routes().readers(target.kind(), target.name()).contains(shard)) {
+            throw AdminError.CONFLICT.because(
+                    target + " is not on shard " + shard + ", and stored messages stay on their shard",
+                    "choose a target on the same shard, or use 'larchmq export' and 'larchmq import'");
+        }
+        try {
+            return shards.ask(shard, Map.of());
+        } catch (AdminException e) {
+            if (e.error() != AdminError.NOT_FOUND) throw e;
+            ShardedSends.createPartitions(shards, target, Set.of(shard));
         }
         return shards.ask(shard, Map.of());
     }
 
     /** A shard that lacks the target says "not found", which must not be taken for an empty partition of the source. */
-    private static void prepareTarget(ShardCall shards, Address target) {
+    static Map<String, Object> onEveryHolderInto(ShardCall shards, Address target) {
         List<String> readers = shards.routes().readers(target.kind(), target.name());
         Address source = shards.call().get(ReplayOperations.SOURCE);
         Set<String> sources =
@@ -84,18 +79,18 @@ final class ShardedChanges {
                     "choose a target on the same shards, name one shard with --shard, or use 'larchmq export' and 'larchmq import'");
         }
         ShardedSends.createPartitions(shards, target, sources);
+        return onEveryHolder(shards);
     }
 
     private static Map<String, Object> combine(ShardAnswers answers) {
         if (answers.results().size() <= 1) return answers.any();
         Collection<Map<String, Object>> parts = answers.results().values();
-        Map<String, Object> outcome =
-                Json.of("summary", summary(answers), "count", Totals.sum(parts, "count"), "sample", sample(parts));
+        Map<String, Object> outcome = OUTCOME.merge(parts, Map.of("summary", summary(answers)));
         List<Object> jobs = parts.stream()
                 .map(part -> part.get("job"))
                 .filter(Objects::nonNull)
                 .toList();
-        if (!jobs.isEmpty()) outcome.putAll(Json.of("job", jobs.get(0), "jobs", jobs));
+        if (!jobs.isEmpty()) outcome.put("jobs", jobs);
         return outcome;
     }
 
@@ -104,15 +99,21 @@ final class ShardedChanges {
         if (!shards.call().isDryRun()) return outcome;
         Map<String, Map<String, Object>> parts = shards.askHolders().results();
         parts.forEach((shard, part) -> ShardFields.label(part, shard));
-        outcome.put("sample", sample(parts.values()));
+        outcome.put(
+                "sample",
+                sample(parts.values().stream()
+                        .flatMap(part -> Json.objects(part.get("sample")).stream())
+                        .toList()));
         return outcome;
     }
 
-    private static List<Map<String, Object>> sample(Collection<Map<String, Object>> outcomes) {
-        return outcomes.stream()
-                .flatMap(part -> Json.objects(part.get("sample")).stream())
-                .limit(Samples.MOST)
-                .toList();
+    static Map<String, Object> ofDestinationMetadata(ShardCall shards) {
+        shards.other("destination show", shards.call().arguments()).askHolders().any();
+        return shards.ask(Routes.MAIN, Map.of());
+    }
+
+    private static List<Map<String, Object>> sample(List<Map<String, Object>> messages) {
+        return messages.stream().limit(Samples.MOST).toList();
     }
 
     private static String summary(ShardAnswers answers) {

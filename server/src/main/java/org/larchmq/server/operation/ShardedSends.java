@@ -2,7 +2,6 @@ package org.larchmq.server.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +17,7 @@ import org.larchmq.message.Wildcards;
 import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.Slots;
+import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
@@ -30,6 +30,11 @@ final class ShardedSends {
 
     /** After this time an import returns without a rejection, and the caller sends the rest again. */
     private static final long IMPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    static final RecordMerge IMPORTED = RecordMerge.of(ImportedMessage.Result.class)
+            .sum("imported", "withoutReceiver", "withoutOrigin", "duplicates")
+            .first("rejection", "maxMessageBytes")
+            .build();
 
     private ShardedSends() {}
 
@@ -71,26 +76,22 @@ final class ShardedSends {
                 .toList();
         if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-        Map<String, Object> result = new HashMap<>();
-        Map<String, Long> counts = new HashMap<>(Map.of("withoutReceiver", 0L, "withoutOrigin", 0L, "duplicates", 0L));
+        // a shard that still runs release 0.3 does not send these counts
+        Map<String, Object> result = Json.of("withoutReceiver", 0L, "withoutOrigin", 0L, "duplicates", 0L);
         long began = System.nanoTime();
         for (int start = 0, end = 0; start < lines.size(); start = end) {
             while (end < lines.size() && owners.get(end).equals(owners.get(start))) end++;
             try {
-                result = shards.ask(owners.get(start), Map.of("lines", String.join("\n", lines.subList(start, end))));
+                String owner = owners.get(start);
+                Map<String, Object> part =
+                        shards.ask(owner, Map.of("lines", String.join("\n", lines.subList(start, end))));
+                result = IMPORTED.merge(List.of(part, result), Map.of(ShardFields.SHARD, owner));
             } catch (AdminException e) {
                 if (start == 0 || e.error() != AdminError.NOT_LEADER) throw e;
                 result.put("rejection", e.getMessage()); // the shard has not taken the call
                 break;
             }
-            for (var count : counts.entrySet()) {
-                // a shard that still runs release 0.3 does not count
-                if (result.get(count.getKey()) instanceof Long more) count.setValue(count.getValue() + more);
-            }
-            result.putAll(counts);
-            long imported = start + Totals.number(result, "imported");
-            result.put("imported", imported);
-            if (imported < end || System.nanoTime() - began > IMPORT_NANOS) break;
+            if (Totals.number(result, "imported") < end || System.nanoTime() - began > IMPORT_NANOS) break;
         }
         return result;
     }

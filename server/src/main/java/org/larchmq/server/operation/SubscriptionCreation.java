@@ -45,7 +45,7 @@ final class SubscriptionCreation {
     static List<Operation> all() {
         // by role only: the caller chooses the client id
         return List.of(Operation.changing("subscription create", "Create a durable subscription, unless it exists.")
-                .scope(Scope.MAIN)
+                .shards(ShardPlan.MAIN)
                 .with(TOPIC, NAME, CLIENT, KIND, SELECTOR, NO_LOCAL, LITERAL, Parameter.DRY_RUN)
                 .does(SubscriptionCreation::create));
     }

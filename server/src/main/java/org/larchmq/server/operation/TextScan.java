@@ -76,6 +76,11 @@ public final class TextScan {
     public record ScanStep(
             List<ScanMatch> items, String next, long scanned, long skippedBodies, Optional<Long> stored) {}
 
+    private static final RecordMerge STEP = RecordMerge.of(ScanStep.class)
+            .supplied("items", "next")
+            .sum("scanned", "skippedBodies", "stored")
+            .build();
+
     private final Call call;
     private final Scan time = new Scan();
     private final Listings.Filter browsable;
@@ -107,7 +112,7 @@ public final class TextScan {
         return Operation.revealing(
                         "message scan",
                         "Scan the keys, properties and bodies (up to 1 MiB) of the messages you may browse for a text.")
-                .scope(Scope.SCAN)
+                .shards(ShardPlan.scan(STEP, "stored"))
                 .by(ConsoleRole.NONE)
                 .with(TEXT, FindOperations.ONLY_IN)
                 .paged()

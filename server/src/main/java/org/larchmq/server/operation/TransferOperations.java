@@ -73,7 +73,7 @@ public final class TransferOperations {
                 Operation.revealing(
                                 "message read",
                                 "Like browse, with whole messages in their stored encoding; used by export and sql.")
-                        .scope(Scope.MESSAGES)
+                        .shards(ShardPlan.WHOLE_MESSAGES)
                         .on(ReplayOperations.SOURCE, Permission.BROWSE)
                         .with(
                                 ReplayOperations.SUBSCRIPTION,
@@ -85,12 +85,12 @@ public final class TransferOperations {
                         .paged()
                         .lists(EncodedMessage.class, TransferOperations::read),
                 Operation.revealing("schedule show", "Show a delayed message with the first 64 KiB of its body.")
-                        .scope(Scope.ANY_HOLDER)
+                        .shards(ShardPlan.ANY_HOLDER)
                         .on(ReplayOperations.SOURCE, Permission.BROWSE)
                         .with(ID)
                         .answers(MessageView.MessageDetails.class, TransferOperations::showDelayed),
                 Operation.revealing("schedule part", "Read a part of the body of a delayed message.")
-                        .scope(Scope.ANY_HOLDER)
+                        .shards(ShardPlan.ANY_HOLDER)
                         .on(ReplayOperations.SOURCE, Permission.BROWSE)
                         .with(ID, PART)
                         .answers(DelayedPart.class, TransferOperations::delayedPart),
@@ -98,7 +98,7 @@ public final class TransferOperations {
                 Operation.changing(
                                 "message import",
                                 "Store a batch of messages, or as many of its first ones as the result says; for a file, use 'larchmq import'.")
-                        .scope(Scope.IMPORT)
+                        .shards(ShardPlan.IMPORT)
                         .with(LINES, UPLOAD, OFFSET, BYTES, Parameter.DRY_RUN)
                         .answers(ImportedMessage.Result.class, TransferOperations::store));
     }
