@@ -23,6 +23,8 @@ import org.larchmq.server.monitor.Words;
 /** Operations on retention, and the parameters that point other operations at a subscription or at retained messages. */
 @NullMarked
 final class ReplayOperations {
+    static final String STOP_CONSUMERS = "first stop its consumers";
+
     /** Has the name of {@link Parameter#QUEUE}, which released callers use. */
     static final Parameter<Address> SOURCE = Parameter.address("queue", "The name of a queue, or topic://NAME.");
 
@@ -35,7 +37,7 @@ final class ReplayOperations {
     static final Parameter<Boolean> RETAINED =
             Parameter.flag("retained", "Use the retained messages, consumed or not, instead of the pending ones.");
 
-    private static final Parameter<SeekRequest.Position> TO = Parameter.text(
+    static final Parameter<SeekRequest.Position> TO = Parameter.text(
                     "to", "Where to start: beginning, a time such as 2030-01-31T08:00:00Z, or a JMSMessageID.", 100)
             .map(ReplayOperations::position);
     private static final Parameter<Boolean> DISCONNECT = Parameter.flag(
@@ -62,7 +64,7 @@ final class ReplayOperations {
                         .paged()
                         .lists(Views.RetentionView.class, ReplayOperations::retentions),
                 destroying("seek", "Deliver retained messages again to a queue or durable subscription.")
-                        .shards(new ShardPlan(Scope.EVERY_HOLDER, Outcome.class, ReplayOperations::seekOnShards))
+                        .shards(ShardedSeek.PLAN)
                         .on(DESTINATION, Permission.MANAGE)
                         .with(TO, SUBSCRIPTION, CLIENT, DISCONNECT)
                         .does(ReplayOperations::seek));
@@ -108,18 +110,9 @@ final class ReplayOperations {
         if (result.connections() > 0 && request.disconnect()) {
             summary.add((request.dryRun() ? "would close " : "closed ") + connections);
         } else if (result.connections() > 0) {
-            summary.add("first stop its consumers (" + connections + "), or use the option 'disconnect'");
+            summary.add(STOP_CONSUMERS + " (" + connections + "), or use the option 'disconnect'");
         }
         result.warnings().forEach(summary::add);
         return call.outcome("rewind", "Rewound", summary.toString(), result.messages());
-    }
-
-    private static Map<String, Object> seekOnShards(ShardCall shards) {
-        if (shards.holders().size() > 1 && shards.call().get(TO).messageId().isPresent()) {
-            throw AdminError.BAD_REQUEST.because(
-                    "a message id is a position in one partition only",
-                    "seek all partitions to the time that 'larchmq message find' shows, or one with --shard");
-        }
-        return ShardedChanges.onEveryHolder(shards);
     }
 }

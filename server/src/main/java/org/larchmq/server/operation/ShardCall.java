@@ -25,6 +25,9 @@ import org.larchmq.server.monitor.Node;
 /** Runs the parts of one call on shards. Each shard authorizes and audits its part. Used on a leader, by the caller's thread. */
 @NullMarked
 record ShardCall(Call call, Routes routes) {
+    /** For the steps of a call that need no permission of its caller, such as completing a destination that exists. */
+    static final Caller BROKER = new Caller(Caller.OWNER, "", "placement", false);
+
     /** Both are shorter than the time that a follower waits for this leader. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10), CHANGE_TIMEOUT = Duration.ofSeconds(18);
 

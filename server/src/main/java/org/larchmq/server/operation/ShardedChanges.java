@@ -82,7 +82,7 @@ final class ShardedChanges {
         return onEveryHolder(shards);
     }
 
-    private static Map<String, Object> combine(ShardAnswers answers) {
+    static Map<String, Object> combine(ShardAnswers answers) {
         if (answers.results().size() <= 1) return answers.any();
         Collection<Map<String, Object>> parts = answers.results().values();
         Map<String, Object> outcome = OUTCOME.merge(parts, Map.of("summary", summary(answers)));

@@ -1,20 +1,16 @@
 package org.larchmq.server.operation;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.session.ImportedMessage;
-import org.larchmq.message.DeduplicationId;
-import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Wildcards;
 import org.larchmq.routing.GroupTopicNames;
+import org.larchmq.routing.MessageSlots;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.Slots;
 import org.larchmq.server.json.Json;
@@ -25,9 +21,6 @@ import org.larchmq.server.monitor.AdminException;
 /** Routes the messages that administrators send or import to the shards that own them. */
 @NullMarked
 final class ShardedSends {
-    /** Completes destinations that exist already, which needs no permission of the caller. */
-    private static final Caller BROKER = new Caller(Caller.OWNER, "", "placement", false);
-
     /** After this time an import returns without a rejection, and the caller sends the rest again. */
     private static final long IMPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -51,7 +44,7 @@ final class ShardedSends {
     }
 
     static ShardAnswers partitions(ShardCall shards, Address address) {
-        return shards.other("destination show", Map.of("destination", address.toString()), BROKER)
+        return shards.other("destination show", Map.of("destination", address.toString()), ShardCall.BROKER)
                 .askHolders();
     }
 
@@ -62,7 +55,7 @@ final class ShardedSends {
         List<String> absent = needed.stream()
                 .filter(shard -> !existing.results().containsKey(shard))
                 .toList();
-        shards.other("destination create", Map.of("destination", address.toString()), BROKER)
+        shards.other("destination create", Map.of("destination", address.toString()), ShardCall.BROKER)
                 .ask(absent, shard -> Map.of())
                 .requireAll();
     }
@@ -108,10 +101,8 @@ final class ShardedSends {
 
     /** As in the client, messages with neither a group nor a deduplication id share one slot, so that they stay in order. */
     private static String owner(Routes routes, String name, MessageRef message) {
-        String group = new GroupId().read(message.buffer(), 0);
-        byte[] deduplicationId = new DeduplicationId().read(message);
-        if (group == null && deduplicationId != null) group = new String(deduplicationId, UTF_8);
-        String owner = routes.route(name).owner(Slots.of(group == null ? name : group));
+        int slot = new MessageSlots().ignoringQueueNumber(message);
+        String owner = routes.route(name).owner(slot == MessageSlots.NONE ? Slots.of(name) : slot);
         if (owner != null) return owner;
         throw AdminError.NOT_READY.because(
                 "'" + name + "' is moving to another shard",
