@@ -80,6 +80,9 @@ class ShardsConsoleIT extends ConsoleFixture {
         assertHolds("orders", 0);
         browser.go("shards")
                 .clickInRow("east", "Drain")
+                .tick("move")
+                .preview("Moved messages get new RocketMQ offsets")
+                .tick("move")
                 .preview("would be drained")
                 .confirm("Drain", "drained")
                 .sees("east\tdrained");

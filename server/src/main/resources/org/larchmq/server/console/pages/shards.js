@@ -12,21 +12,27 @@ const SLOTS = 256;
 const DISTRIBUTIONS = {whole: 'Whole destinations', name: 'Whole destinations, spread by name', key: 'Partitioned by message group'};
 
 const phaseBadge = ({phase}) => badge(phase, phase === 'stable' ? 'ok' : 'warning');
-const forceField = () => checkbox('force', 'Proceed even if older clients lose access');
-const forced = () => ({fields: [forceField()], convert: ({force}) => ({force: Boolean(force)})});
+const changeFields = () => [
+  checkbox('move', 'Also move the stored messages'),
+  checkbox('force', 'Proceed even if older clients lose access, or if the move drops messages that exceed a limit'),
+];
+// A leader of release 0.3 refuses the parameter 'move', even if it is false.
+const changeOptions = ({move, force}) => ({force: Boolean(force), ...(move && {move: true})});
+const changeForm = () => ({fields: changeFields(), convert: changeOptions});
 const ifKnown = (name, format) => row => row[name] != null && format(row[name]);
 
+const progressList = lines => h('ul', null, lines.map(text => h('li', null, foreign(sentence(text)))));
 const ruleLink = ({pattern}) => link('placement', {pattern}, foreign(pattern));
 
 export const useShards = () => useAnswer('shard list');
 
 const shardActions = ({shard: name, state}) => [
-  ['serving', 'unreachable'].includes(state) && action('Drain', 'shard drain', {
+  state !== 'draining' && action('Drain', 'shard drain', {
     title: `Drain shard ${name}`,
-    help: 'Moves its slots in every rule to other shards. Stored messages stay until they are consumed.',
+    help: 'Moves its slots in every rule to other shards. Stored messages stay until they are consumed, unless you move them.',
     values: {name},
     previews: true,
-    ...forced(),
+    ...changeForm(),
   }),
   name !== 'main' && action('Remove', 'shard remove', {title: `Remove shard ${name}`, values: {name}, destroys: true}),
 ];
@@ -47,13 +53,13 @@ export const shardTable = (shards, withActions) => table([
 
 const setAction = (label, shards, rule) => action(label, 'placement set', {
   title: rule ? ['Change ', foreign(rule.pattern)] : 'Add a placement rule',
-  help: 'Clients keep working, and message groups keep their order. Stored messages stay where they are; the command line can move them.',
+  help: 'Clients keep working, and message groups keep their order. Stored messages stay where they are, unless you move them.',
   previews: true,
   fields: [
     !rule && field('pattern', 'Destination name or prefix', {required: true, placeholder: 'orders.>'}),
     h('fieldset', {class: 'links'}, h('legend', null, 'Shards'), shards.map(({shard}) => checkbox(`on-${shard}`, shard, rule?.shards.includes(shard)))),
     field('by', 'With several shards', {options: ['name', 'key'].map(by => [by, DISTRIBUTIONS[by]]), value: rule?.by}),
-    forceField(),
+    ...changeFields(),
   ],
   convert: inputs => {
     const chosen = shards.map(row => row.shard).filter(shard => inputs[`on-${shard}`]);
@@ -62,7 +68,7 @@ const setAction = (label, shards, rule) => action(label, 'placement set', {
       pattern: rule?.pattern ?? inputs.pattern.trim(),
       shards: chosen.join(','),
       by: chosen.length > 1 ? inputs.by : undefined,
-      force: Boolean(inputs.force),
+      ...changeOptions(inputs),
     };
   },
 });
@@ -82,6 +88,7 @@ const ruleTable = rules => table([
 export function Shards() {
   const shards = useShards();
   const rules = useAnswer('placement list');
+  const move = useAnswer('move show').answer;
   const isSharded = shards.answer?.items.length > 1;
   return [
     heading('Shards'),
@@ -89,6 +96,7 @@ export function Shards() {
       shardTable(items, isSharded),
       !isSharded && note('To add a shard to a cluster, run ', code('larchmq start --data DIR --cluster NAME --shard b --bootstrap --seed HOST:5682')),
     ])),
+    move?.done === false && section('Move', progressList([move.summary.replace(/\.$/, ''), ...move.details])),
     section('Placement rules', loaded(rules, ({items}) => ruleTable(items)),
       isSharded && setAction('Add rule', shards.answer.items)),
   ];
@@ -104,7 +112,7 @@ function ruleActions(rule, shards) {
   return [
     shards && setAction('Change', shards, rule),
     pruneAction(rule),
-    action('Remove rule', 'placement unset', {values, previews: true, then: href('shards'), ...forced()}),
+    action('Remove rule', 'placement unset', {values, previews: true, then: href('shards'), ...changeForm()}),
   ];
 }
 
@@ -121,7 +129,7 @@ export function Placement({values: {pattern}}) {
         ['Phase', phaseBadge(rule)],
         ['Former shards', rule.formerShards.join(', ')],
       ])),
-      waitingFor.length > 0 && section('Progress', h('ul', null, waitingFor.map(text => h('li', null, foreign(sentence(text)))))),
+      waitingFor.length > 0 && section('Progress', progressList(waitingFor)),
       section('Hash slots', table([
         column('Shard', 'shard'),
         figure('Slots', 'slots'),
