@@ -93,6 +93,8 @@ final class Tables {
                 Json.object(nested).keySet().stream()
                         .filter(NESTED_COLUMNS::contains)
                         .forEach(inner -> row.put(inner, nested.get(inner)));
+            } else if (name.equals("time") && item.containsKey("deliveries")) {
+                row.put("enqueued", value);
             } else {
                 row.put(name, value);
             }

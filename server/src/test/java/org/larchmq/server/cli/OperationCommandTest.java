@@ -86,7 +86,7 @@ class OperationCommandTest {
                 .map(word -> word.equals("DIR") ? broker.data.toString() : word)
                 .toArray(String[]::new));
         // the sample of a dry run has ids and times, which differ from run to run
-        return ran.err().replaceAll("(?m)^(PLACE|4L\\d) .*\\R", "") + "exit code " + ran.exitCode();
+        return ran.err().replaceAll("(?m)^(POSITION|4L\\d) .*\\R", "") + "exit code " + ran.exitCode();
     }
 
     @Test
@@ -161,6 +161,7 @@ class OperationCommandTest {
                 .contains("\"damageCheck\"", "\"keptBy\"")
                 .contains(released);
         assertThat(ok("status"))
+                .contains("flush mode: ", "log size: ", "backlog size: ", "outbound network buffers")
                 .contains("scrub: ", "0 corrupt ranges found", "partially received frames", "log segments pinned by:")
                 .doesNotContain("damage", "kept by")
                 .doesNotContain(released);
