@@ -1102,7 +1102,7 @@ paths:
         in: query
         required: true
         schema:
-          description: 'One message, by its position: the ''place'' that browse shows.'
+          description: One message, by the position that browse shows ('place' in JSON).
           type: string
           maxLength: 8192
       - name: id
@@ -1166,7 +1166,7 @@ paths:
         in: query
         required: true
         schema:
-          description: 'One message, by its position: the ''place'' that browse shows.'
+          description: One message, by the position that browse shows ('place' in JSON).
           type: string
           maxLength: 8192
       - name: id
@@ -1584,7 +1584,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: 'One message, by its position: the ''place'' that browse shows.'
+                  description: One message, by the position that browse shows ('place' in JSON).
                   type: string
                   maxLength: 8192
                 id:
@@ -1678,7 +1678,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: 'One message, by its position: the ''place'' that browse shows.'
+                  description: One message, by the position that browse shows ('place' in JSON).
                   type: string
                   maxLength: 8192
                 id:
@@ -1775,7 +1775,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: 'One message, by its position: the ''place'' that browse shows.'
+                  description: One message, by the position that browse shows ('place' in JSON).
                   type: string
                   maxLength: 8192
                 id:
@@ -1856,7 +1856,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: 'One message, by its position: the ''place'' that browse shows.'
+                  description: One message, by the position that browse shows ('place' in JSON).
                   type: string
                   maxLength: 8192
                 id:
@@ -3548,7 +3548,8 @@ paths:
                   type: string
                   maxLength: 32
                 force:
-                  description: Proceed although clients of an earlier release would be cut off.
+                  description: Proceed although clients of an earlier release would be cut off, or a move would drop messages that exceed
+                    a limit.
                   type: boolean
                 move:
                   description: Also move the stored messages to their new shards.
@@ -3719,7 +3720,8 @@ paths:
                   - name
                   - key
                 force:
-                  description: Proceed although clients of an earlier release would be cut off.
+                  description: Proceed although clients of an earlier release would be cut off, or a move would drop messages that exceed
+                    a limit.
                   type: boolean
                 move:
                   description: Also move the stored messages to their new shards.
@@ -3761,7 +3763,8 @@ paths:
                   type: string
                   maxLength: 1024
                 force:
-                  description: Proceed although clients of an earlier release would be cut off.
+                  description: Proceed although clients of an earlier release would be cut off, or a move would drop messages that exceed
+                    a limit.
                   type: boolean
                 move:
                   description: Also move the stored messages to their new shards.
@@ -3883,6 +3886,54 @@ paths:
       description: Needs the role viewer.
       x-effect: reads
       parameters: []
+  /api/v1/move/sources:
+    get:
+      operationId: move.sources
+      summary: Show for each shard whether messages are leaving it; used by export and sql.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/MoveSource'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs a login.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/move/stop:
     post:
       operationId: move.stop
@@ -5601,6 +5652,27 @@ components:
         done:
           type: boolean
         details:
+          type: array
+          items:
+            type: string
+        lastStopped:
+          type: string
+          format: date-time
+    MoveSource:
+      type: object
+      additionalProperties: false
+      required:
+      - moving
+      - lastBatch
+      properties:
+        moving:
+          type: boolean
+        lastBatch:
+          type: integer
+          format: int64
+        shard:
+          type: string
+        shards:
           type: array
           items:
             type: string

@@ -39,6 +39,7 @@ import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.broker.session.Views.StoreView;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.session.Views.TransactionView;
+import org.larchmq.broker.sharding.ClusterMetadata;
 import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.ShardState;
@@ -62,6 +63,7 @@ public final class Administrator {
     private final KeyAdministration keys;
     private final Changes changes;
     private final PlacementAdmin placement;
+    private final MoveAdministration moves;
     private final UnreachableData unreachableData;
     private final MissingSettings missingSettings;
     private final long memoryLimitBytes;
@@ -73,12 +75,14 @@ public final class Administrator {
             BrokerDoor door,
             Timings timings,
             PlacementAdmin placement,
+            ClusterMetadata metadata,
             MissingSettings missingSettings,
             long memoryLimitBytes) {
         this.rooms = rooms;
         this.shard = rooms.shard();
         this.timings = timings;
         this.placement = placement;
+        this.moves = new MoveAdministration(rooms, metadata, placement);
         this.unreachableData = new UnreachableData(rooms, dispatcher);
         this.missingSettings = missingSettings;
         this.memoryLimitBytes = memoryLimitBytes;
@@ -130,6 +134,10 @@ public final class Administrator {
 
     public long droppedTraceEvents() {
         return rooms.finder().droppedTraceEvents();
+    }
+
+    public MoveAdministration moves() {
+        return moves;
     }
 
     public SpaceReport space() {

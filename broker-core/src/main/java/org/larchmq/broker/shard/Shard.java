@@ -261,7 +261,15 @@ public final class Shard {
         long memoryBytes = settings.limits().memoryBudgetBytes();
         sharding.registry().checkAdoptionWith(rooms.subscriptions()::conflictsWith);
         this.administration = () -> new Administrator(
-                rooms, sessions, dispatcher, door, timings, placement.admin(), missingSettings, memoryBytes);
+                rooms,
+                sessions,
+                dispatcher,
+                door,
+                timings,
+                placement.admin(),
+                sharding.metadata(),
+                missingSettings,
+                memoryBytes);
     }
 
     /** With synchronous flushing, small batches are flushed on the loop itself. */

@@ -20,6 +20,7 @@ import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.transfer.Exporter;
+import org.larchmq.server.transfer.MoveGuard;
 import org.larchmq.store.io.NioDisk;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +63,9 @@ final class ExportCommand implements Callable<Integer> {
             description = "The subscription's client ID, if its name is ambiguous.")
     private @Nullable String clientId;
 
+    @Option(names = "--shard", paramLabel = "NAME", description = "Only what this shard stores.")
+    private @Nullable String shard;
+
     @Option(names = "--retained", description = "Export the retained messages instead, consumed or not.")
     private boolean retained;
 
@@ -95,6 +99,8 @@ final class ExportCommand implements Callable<Integer> {
                     ExitCodes.USAGE,
                     "--definitions and --complete apply to whole destinations, not to --subscription or --retained");
         }
+        if (shard != null && shard.isBlank())
+            throw new CommandException(ExitCodes.USAGE, "--shard needs a name that 'larchmq shard list' shows");
         // System.out would hide a full disk or a closed pipe
         Exporter exported =
                 file == null ? export(new FileOutputStream(FileDescriptor.out)) : exportTo(file.toAbsolutePath());
@@ -146,7 +152,7 @@ final class ExportCommand implements Callable<Integer> {
     }
 
     private Exporter export(OutputStream stream) throws IOException {
-        AdminClient client = broker.client();
+        AdminClient client = shard == null ? broker.client() : broker.client().onShard(shard);
         OutputStream out = new BufferedOutputStream(stream, 64 << 10);
         Exporter exporter = new Exporter(client, Map.of("selector", selector), out, warning -> {
             skipped++;
@@ -154,12 +160,14 @@ final class ExportCommand implements Callable<Integer> {
         });
         List<Address> named =
                 destinations.stream().map(Address::parse).distinct().toList();
+        MoveGuard moves = MoveGuard.start(client, named);
         if (namesOneSource()) {
             for (Address address : named) exporter.exportSource(source(address));
         } else {
             exporter.exportDestinations(named, definitions || complete, complete);
         }
         out.flush();
+        moves.verify();
         return exporter;
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminError;
@@ -38,13 +39,14 @@ record ShardChangeRunner(Exchange exchange) {
                     exchange.command().getErr());
             Prompts.confirm();
         }
+        boolean waitsForMove = waits && Boolean.parseBoolean(String.valueOf(arguments.get("move")));
+        Object earlierStop =
+                waitsForMove ? exchange.client().call("move show", Map.of()).get("lastStopped") : null;
         Map<String, Object> result = exchange.client().call(operation.name(), arguments);
         if (exchange.output().isForPeople()) print(result, out);
-        if (waits
-                && Boolean.parseBoolean(String.valueOf(arguments.get("move")))
-                && Boolean.FALSE.equals(result.get("done"))) {
+        if (waitsForMove && Boolean.FALSE.equals(result.get("done"))) {
             progress("The move continues if you press Ctrl-C; 'larchmq move show' has its progress");
-            followMove();
+            followMove(earlierStop);
             result = Json.of(
                     "summary", "The move has ended.", "done", true, "details", List.of(), "changing", List.of());
             if (exchange.output().isForPeople()) print(result, out);
@@ -61,11 +63,18 @@ record ShardChangeRunner(Exchange exchange) {
         return ExitCodes.OK;
     }
 
-    private void followMove() throws IOException {
+    private void followMove(@Nullable Object earlierStop) throws IOException {
         List<?> shown = List.of();
         while (true) {
             try {
                 Map<String, Object> state = exchange.client().call("move show", Map.of());
+                if (state.get("lastStopped") instanceof String time && !time.equals(earlierStop)) {
+                    throw new CommandException(
+                            ExitCodes.CONFLICT,
+                            "'larchmq move stop' ended the move at " + time
+                                    + ", so the remaining messages stay on their old shards. Remedy: see 'larchmq placement list'"
+                                    + " for the state of the change, and repeat this command to move the rest");
+                }
                 if (Boolean.TRUE.equals(state.get("done"))) return;
                 shown = reportAndPause(list(state, "details"), shown);
             } catch (AdminException e) {

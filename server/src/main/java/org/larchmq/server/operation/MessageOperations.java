@@ -64,7 +64,7 @@ public final class MessageOperations {
                     "by", "Group by the whole cause, or by the class of the root cause.", Grouping.class)
             .or(Grouping.CAUSE);
     static final Parameter<String> PLACE = Parameter.text(
-                    "place", "One message, by its position: the 'place' that browse shows.")
+                    "place", "One message, by the position that browse shows ('place' in JSON).")
             .map(MessageOperations::checkPlace);
     static final Parameter<Optional<String>> ID = Parameter.text(
                     "id", "With a place, the JMSMessageID that must be there. Another message is refused.")

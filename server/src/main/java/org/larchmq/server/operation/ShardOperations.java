@@ -4,6 +4,7 @@ import static org.larchmq.server.operation.Operation.changing;
 import static org.larchmq.server.operation.Operation.destroying;
 import static org.larchmq.server.operation.Operation.reading;
 
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.ConsoleRole;
-import org.larchmq.broker.placement.PlacementAdmin;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.administration.MoveAdministration;
 import org.larchmq.broker.placement.PlacementResult;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.message.Names;
@@ -43,8 +45,9 @@ public final class ShardOperations {
                     "With several shards: spread whole destinations by name, or partition each by JMSXGroupID.",
                     SlotTable.By.class)
             .optional();
-    private static final Parameter<Boolean> FORCE =
-            Parameter.flag("force", "Proceed although clients of an earlier release would be cut off.");
+    private static final Parameter<Boolean> FORCE = Parameter.flag(
+            "force",
+            "Proceed although clients of an earlier release would be cut off, or a move would drop messages that exceed a limit.");
     private static final Parameter<Boolean> MOVE =
             Parameter.flag("move", "Also move the stored messages to their new shards.");
     private static final Parameter<Optional<Long>> RATE = Parameter.number(
@@ -79,8 +82,11 @@ public final class ShardOperations {
     /** @param changing the patterns to follow with 'placement show', unless the change is done */
     public record ShardChange(String summary, boolean done, List<String> details, List<String> changing) {}
 
-    /** @param done whether no messages are moving */
-    public record MoveView(String summary, boolean done, List<String> details) {}
+    /**
+     * @param done whether no messages are moving
+     * @param lastStopped when a move was last ended by 'move stop'
+     */
+    public record MoveView(String summary, boolean done, List<String> details, Optional<Instant> lastStopped) {}
 
     private ShardOperations() {}
 
@@ -94,12 +100,12 @@ public final class ShardOperations {
                                         "shard drain",
                                         "Move a shard's share of every rule to other shards; with --move, its messages too.")
                                 .with(NAME, FORCE, MOVE, RATE, Parameter.DRY_RUN),
-                        (call, placement) ->
-                                placement.drain(call.get(NAME), call.get(FORCE), moveRate(call), call.isDryRun())),
+                        (call, shard) -> shard.placement()
+                                .drain(call.get(NAME), call.get(FORCE), moveRate(call), call.isDryRun())),
                 onMain(
                         destroying("shard remove", "Remove a drained, empty shard from the cluster; its brokers stop.")
                                 .with(NAME, ABANDON),
-                        (call, placement) -> placement
+                        (call, shard) -> shard.placement()
                                 .removeShard(call.get(NAME), call.get(ABANDON), call.isDryRun())
                                 .exceptionally(ShardOperations::refuseWithWholeList)),
                 changing("shard replace", "Accept a restored or recovered shard in place of the lost one.")
@@ -125,32 +131,33 @@ public final class ShardOperations {
                                         "placement set",
                                         "Place destinations on shards, online. Message groups keep their order.")
                                 .with(PATTERN, SHARDS, BY, FORCE, MOVE, RATE, Parameter.DRY_RUN),
-                        (call, placement) -> placement.set(
-                                call.get(PATTERN),
-                                call.get(SHARDS),
-                                call.get(BY).orElse(null),
-                                call.get(FORCE),
-                                moveRate(call),
-                                call.isDryRun())),
+                        (call, shard) -> shard.placement()
+                                .set(
+                                        call.get(PATTERN),
+                                        call.get(SHARDS),
+                                        call.get(BY).orElse(null),
+                                        call.get(FORCE),
+                                        moveRate(call),
+                                        call.isDryRun())),
                 onMain(
                         changing("placement unset", "Remove a rule, so that the enclosing one applies.")
                                 .with(PATTERN, FORCE, MOVE, RATE, Parameter.DRY_RUN),
-                        (call, placement) ->
-                                placement.unset(call.get(PATTERN), call.get(FORCE), moveRate(call), call.isDryRun())),
+                        (call, shard) -> shard.placement()
+                                .unset(call.get(PATTERN), call.get(FORCE), moveRate(call), call.isDryRun())),
                 onMain(
                         changing("placement cancel", "Cancel a change whose new owners take no messages yet.")
                                 .with(PATTERN, Parameter.DRY_RUN),
-                        (call, placement) -> placement.cancel(call.get(PATTERN), call.isDryRun())),
+                        (call, shard) -> shard.placement().cancel(call.get(PATTERN), call.isDryRun())),
                 onMain(
                         destroying(
                                         "placement release",
                                         "Deliver from held partitions now, giving up the order of moved message groups.")
                                 .with(PATTERN),
-                        (call, placement) -> placement.release(call.get(PATTERN), call.isDryRun())),
+                        (call, shard) -> shard.placement().release(call.get(PATTERN), call.isDryRun())),
                 onMain(
                         changing("placement prune", "Stop reading a rule's former owners, if they hold nothing of it.")
                                 .with(PATTERN, Parameter.DRY_RUN),
-                        (call, placement) -> placement
+                        (call, shard) -> shard.placement()
                                 .prune(call.get(PATTERN), call.isDryRun())
                                 .exceptionally(ShardOperations::refuseWithWholeList)),
                 reading("move show", "Show how far the move of messages between shards is, and what it is waiting for.")
@@ -159,13 +166,26 @@ public final class ShardOperations {
                             PlacementResult result = call.services()
                                     .node()
                                     .ask(shard -> shard.placement().moveProgress());
-                            return new MoveView(result.summary(), result.isDone(), result.details());
+                            return new MoveView(
+                                    result.summary(),
+                                    result.isDone(),
+                                    result.details(),
+                                    call.read(shard -> shard.moves().lastStop()));
                         }),
+                // any login, because an export needs only the permission to browse
+                reading("move sources", "Show for each shard whether messages are leaving it; used by export and sql.")
+                        .shards(ShardPlan.rows(RowOrder.BY_SHARD))
+                        .by(ConsoleRole.NONE)
+                        .with(Parameter.DESTINATION.optional())
+                        .lists(
+                                MoveAdministration.MoveSource.class,
+                                call -> call.read(
+                                        shard -> Page.of(List.of(shard.moves().source())))),
                 onMain(
                         destroying(
                                 "move stop",
                                 "Stop moving messages between shards, which can reorder partly moved groups."),
-                        (call, placement) -> placement.stopMove(call.isDryRun())));
+                        (call, shard) -> shard.moves().stop(call.isDryRun())));
     }
 
     private static OptionalInt moveRate(Call call) {
@@ -175,9 +195,9 @@ public final class ShardOperations {
     }
 
     private static Operation onMain(
-            Operation.Builder operation, BiFunction<Call, PlacementAdmin, CompletableFuture<PlacementResult>> change) {
+            Operation.Builder operation, BiFunction<Call, Administrator, CompletableFuture<PlacementResult>> change) {
         return operation.shards(ShardPlan.MAIN).by(ConsoleRole.ADMIN).answers(ShardChange.class, call -> {
-            PlacementResult result = call.services().node().ask(shard -> change.apply(call, shard.placement()));
+            PlacementResult result = call.services().node().ask(shard -> change.apply(call, shard));
             List<String> changing = routes(call).rules().stream()
                     .filter(rule -> !result.isDone() && !call.isDryRun() && rule.isChanging() && concerns(call, rule))
                     .map(PlacementRule::pattern)

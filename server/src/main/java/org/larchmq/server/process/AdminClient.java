@@ -13,6 +13,7 @@ import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
 import javax.net.ssl.HttpsURLConnection;
@@ -22,6 +23,7 @@ import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.operation.Operation;
 import org.larchmq.server.operation.Operations;
+import org.larchmq.server.operation.ShardFields;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.TlsException;
 import org.larchmq.tls.TlsFiles;
@@ -33,8 +35,9 @@ import org.larchmq.tls.TlsFiles;
  * @param url   scheme, host, port, and the path of a proxy if there is one
  * @param tls   whom to trust and what to show, for https
  * @param token empty before a login
+ * @param shard restricts the calls that can be restricted to one shard; empty for none
  */
-public record AdminClient(String url, TlsFiles tls, String token) {
+public record AdminClient(String url, TlsFiles tls, String token, String shard) {
     private static final int CONNECT_MILLIS = 4_000;
     private static final int ANSWER_MILLIS = 35_000;
     private static final int LOGOUT_MILLIS = 2_000;
@@ -42,6 +45,14 @@ public record AdminClient(String url, TlsFiles tls, String token) {
     private static final int MAX_QUERY_CHARS = 15_500;
 
     private static final int MOST_ANSWER_BYTES = 64 << 20;
+
+    public AdminClient(String url, TlsFiles tls, String token) {
+        this(url, tls, token, "");
+    }
+
+    public AdminClient onShard(String name) {
+        return new AdminClient(url, tls, token, name);
+    }
 
     /** A client of the broker that runs on a data directory, as the owner of that directory. */
     public static AdminClient of(RunningBroker broker) {
@@ -68,7 +79,9 @@ public record AdminClient(String url, TlsFiles tls, String token) {
      */
     public Map<String, Object> call(String operation, Map<String, ?> arguments) throws IOException {
         Operation known = Operations.named(operation);
-        return exchange(known.method(), known.path(), arguments);
+        Map<String, Object> all = new LinkedHashMap<>(arguments);
+        if (!shard.isEmpty() && known.scope().takesShard()) all.putIfAbsent(ShardFields.SHARD, shard);
+        return exchange(known.method(), known.path(), all);
     }
 
     private Map<String, Object> exchange(String method, String path, Map<String, ?> arguments) throws IOException {

@@ -3,6 +3,7 @@ package org.larchmq.server.sql;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -13,6 +14,7 @@ import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.transfer.MessageCursor;
 import org.larchmq.server.transfer.MessageCursor.Item;
+import org.larchmq.server.transfer.MoveGuard;
 import org.larchmq.server.transfer.PageCursor;
 
 /** One pass over the retained and pending messages of some destinations. */
@@ -20,6 +22,7 @@ import org.larchmq.server.transfer.PageCursor;
 final class MessageScan {
     private final AdminClient client;
     private final Bounds bounds;
+    private final MoveGuard moves;
     private final Consumer<String> warnings;
     private final Deque<Address> destinations = new ArrayDeque<>();
     private final Deque<Map<String, Object>> sources = new ArrayDeque<>();
@@ -55,6 +58,7 @@ final class MessageScan {
         } else {
             warnings.accept("'" + bounds.lowest() + "' matches no destination; write queue://NAME or topic://NAME");
         }
+        moves = MoveGuard.start(client, bounds.isOneDestination() ? List.copyOf(destinations) : List.of());
     }
 
     /** The browse arguments of the message that {@link #next} has returned. */
@@ -67,7 +71,10 @@ final class MessageScan {
     Item next() throws IOException {
         while (true) {
             Item message = read();
-            if (message == null && !openNextSource()) return null;
+            if (message == null && !openNextSource()) {
+                moves.verify();
+                return null;
+            }
             if (message != null && !wasReadAsRetained(message)) return message;
         }
     }

@@ -88,11 +88,7 @@ public final class Exporter {
             if (!address.isTopic() || !GroupTopicNames.isDeadLetters(address.name())) continue;
             if (isComplete || !PageCursor.backlogs(client, address).isEmpty()) deadLetterTopics.add(address.name());
         }
-        Map<Address, Object> retainedSince = new HashMap<>();
-        if (withDefinitions || isComplete) {
-            for (Map<String, Object> row : new PageCursor(client, "destination retention", Map.of()).remaining())
-                retainedSince.put(Address.parse(String.valueOf(row.get("destination"))), row.get("since"));
-        }
+        Map<Address, Object> retainedSince = withDefinitions || isComplete ? retainedSince(named) : Map.of();
         DefinitionExport defined = withDefinitions
                 ? DefinitionExport.read(client, addresses, named.isEmpty(), retainedSince.keySet())
                 : new DefinitionExport(List.of(), List.of());
@@ -102,12 +98,25 @@ public final class Exporter {
         write(defined.afterMessages());
     }
 
+    /** Asks only the shards of the named destinations, because others may be down. */
+    private Map<Address, Object> retainedSince(List<Address> named) throws IOException {
+        List<Map<String, Object>> filters = named.isEmpty()
+                ? List.of(Map.of())
+                : named.stream().map(address -> Json.of("destination", address)).toList();
+        Map<Address, Object> since = new HashMap<>();
+        for (Map<String, Object> only : filters) {
+            for (Map<String, Object> row : new PageCursor(client, "destination retention", only).remaining())
+                since.put(Address.parse(String.valueOf(row.get("destination"))), row.get("since"));
+        }
+        return since;
+    }
+
     /** Dead-letter and expiry queues come last, so that a message that moves there meanwhile is not missed. */
     private void exportCompletely(List<Address> addresses, boolean isWholeBroker, Map<Address, Object> retainedSince)
             throws IOException {
         isOfRelease03 = !addresses.isEmpty() && !readsExpired(addresses.get(0));
         if (isOfRelease03) skipped.accept("Skipped the deduplication IDs, which a broker of release 0.3 cannot export");
-        Set<Address> last = deadLetterQueues();
+        Set<Address> last = isWholeBroker ? deadLetterQueues() : deadLetterQueuesAmong(addresses);
         for (Address address : addresses) {
             if (!last.contains(address)) exportCompletely(address, retainedSince.get(address));
         }
@@ -138,6 +147,17 @@ public final class Exporter {
         for (Map<String, Object> row : new PageCursor(client, "destination list", Map.of()).remaining()) {
             if (Boolean.TRUE.equals(row.get("forDeadLetters")))
                 found.add(Address.parse(String.valueOf(row.get("destination"))));
+        }
+        return found;
+    }
+
+    private Set<Address> deadLetterQueuesAmong(List<Address> addresses) throws IOException {
+        Set<Address> found = new LinkedHashSet<>();
+        for (Address address : addresses) {
+            if (address.isTopic()) continue;
+            Object statistics = client.call("destination show", Map.of("destination", address))
+                    .get("figures");
+            if (Boolean.TRUE.equals(Json.object(statistics).get("forDeadLetters"))) found.add(address);
         }
         return found;
     }

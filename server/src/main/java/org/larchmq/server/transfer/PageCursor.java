@@ -65,6 +65,7 @@ public final class PageCursor {
 
     /** The shards that have a partition of a destination; empty if the cluster has one shard. */
     static List<?> shards(AdminClient client, Address address) throws IOException {
+        if (!client.shard().isEmpty()) return List.of(client.shard());
         Object partitions =
                 client.call("destination show", Map.of("destination", address)).getOrDefault("partitions", List.of());
         return Json.objects(partitions).stream()
@@ -90,9 +91,7 @@ public final class PageCursor {
         while (!page.hasNext()) {
             if ("".equals(arguments.get("after"))) return null;
             Map<String, Object> answer = client.call(operation, arguments);
-            Optional<String> missing = ShardFields.describeMissing(answer);
-            if (missing.isPresent()) throw new IOException("the result would be incomplete: " + missing.get());
-            page = Json.objects(answer.get("items")).iterator();
+            page = completeItems(answer).iterator();
             arguments.put("after", answer.getOrDefault("next", ""));
         }
         return page.next();
@@ -102,5 +101,11 @@ public final class PageCursor {
         List<Map<String, Object>> items = new ArrayList<>();
         for (var item = next(); item != null; item = next()) items.add(item);
         return items;
+    }
+
+    static List<Map<String, Object>> completeItems(Map<String, Object> answer) throws IOException {
+        Optional<String> missing = ShardFields.describeMissing(answer);
+        if (missing.isPresent()) throw new IOException("the result would be incomplete: " + missing.get());
+        return Json.objects(answer.get("items"));
     }
 }

@@ -224,6 +224,7 @@ class SqlCommandTest {
             proxy.stop(0);
         }
 
+        assertThat(requests.remove(0)).as("the check for a move").isEqualTo("destination=queue://bulk");
         assertThat(requests)
                 .as("one page of retained and one of pending messages")
                 .hasSize(2)

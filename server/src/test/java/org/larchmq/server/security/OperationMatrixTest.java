@@ -37,7 +37,7 @@ class OperationMatrixTest {
 
     /** The lowest role, the permissions that serve in its place, and the operations. */
     private static final String RIGHTS = """
-            none     |              | whoami
+            none     |              | whoami, move sources
             viewer   |              | overview, status, check, history, settings, console, destination list, destination settings
             viewer   |              | job list, job show, subscription list, consumer list, connection list, connection show
             viewer   |              | schedule list, transactions list, destination retention
