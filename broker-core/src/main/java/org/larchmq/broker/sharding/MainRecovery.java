@@ -168,11 +168,15 @@ final class MainRecovery {
                 .map(ShardInfo::name)
                 .filter(name -> !(replies.get(name) instanceof CallResult.Answered))
                 .toList();
+        List<String> conflicts = findConflicts.apply(newest.content().records());
         if (!missing.isEmpty() && !force) {
             throw refusal("these shards are unreachable and may have newer metadata: " + String.join(", ", missing)
-                    + "; start them, or add --force");
+                    + "; start them, or add --force"
+                    + (conflicts.isEmpty()
+                            ? ""
+                            : ". Resolve these conflicts first, or their subscriptions can miss new messages: "
+                                    + String.join("; ", conflicts)));
         }
-        List<String> conflicts = findConflicts.apply(newest.content().records());
         if (!conflicts.isEmpty() && !force)
             throw refusal("its backlogs conflict with the newest metadata; " + String.join("; ", conflicts)
                     + "; then repeat this command");

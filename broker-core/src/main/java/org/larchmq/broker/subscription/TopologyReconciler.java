@@ -26,6 +26,9 @@ import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.Topology;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates and deletes this shard's durable subscriptions as their definitions say, and deletes empty destinations that are
@@ -33,6 +36,7 @@ import org.larchmq.message.DestinationKind;
  */
 @NullMarked
 public final class TopologyReconciler {
+    private static final Logger LOG = LoggerFactory.getLogger(TopologyReconciler.class);
     private static final long CLEANUP_MILLIS = 1_000;
 
     private final ShardState state;
@@ -107,8 +111,15 @@ public final class TopologyReconciler {
     }
 
     private void reconcile(SubscriptionName name) {
-        failures.remove(name);
-        Retries.attempt(() -> follow(name)).ifPresent(refusal -> failures.put(name, refusal.why()));
+        String previous = failures.remove(name);
+        Retries.attempt(() -> follow(name)).ifPresent(refusal -> {
+            failures.put(name, refusal.why());
+            if (refusal.code() == ErrorCode.SUBSCRIPTION_CONFLICT
+                    && !refusal.why().equals(previous))
+                LOG.error(
+                        "LMQ285 A subscription misses new messages that only the cluster's definition selects: {}",
+                        refusal.why());
+        });
         cycle.schedule();
         retryLater();
     }

@@ -11,7 +11,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.shard.CapturedLog;
 import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.subscription.TopologyReconciler;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedDisk;
 
@@ -102,12 +104,26 @@ class ClusterRestoreTest extends ShardScenario {
     void aBacklogUnderAnotherDefinitionSurvivesAForcedReplacement(String topic) {
         subscribeOnEmptyMain(topic);
 
-        shards.replace("main", true);
+        try (CapturedLog log = new CapturedLog(TopologyReconciler.class)) {
+            shards.replace("main", true);
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("LMQ285", "misses", "larchmq destination purge");
+        }
 
         assertThat(subscribeOnMain("t", "a = 1")).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
         assertThat(state("main").findSubscription(true, "", "audit").unsettled())
                 .isEqualTo(1);
         assertThat(unreachableOn("main")).singleElement().asString().contains("larchmq destination purge");
+    }
+
+    @Test
+    void theRefusalThatSuggestsForceAlsoNamesTheConflicts() {
+        subscribeOnEmptyMain("t");
+        shards.crash("c");
+
+        assertThatThrownBy(() -> shards.replace("main", false)).hasMessageContainingAll("--force", "'audit'", "miss");
     }
 
     @Test
