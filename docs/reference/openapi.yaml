@@ -3960,6 +3960,96 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+  /api/v1/shard/snapshot:
+    post:
+      operationId: shard.snapshot
+      summary: Run a step of 'backup --all-shards'; only for the owner of a data directory.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SnapshotStep'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties:
+                step:
+                  description: Postpone or allow the deletion of log segments, or pause or resume the shard.
+                  type: string
+                  enum:
+                  - lease
+                  - pause
+                  - resume
+                  - release
+                  default: lease
+                id:
+                  description: The lease to replace or release, or a number that identifies the pause.
+                  type: integer
+                  minimum: 0
+                  maximum: 9007199254740992
+                  default: 0
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
+  /api/v1/shard/read:
+    get:
+      operationId: shard.read
+      summary: Read a part of the log for 'backup --all-shards'; only for the owner of a data directory.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/LogFilePart'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: file
+        in: query
+        required: false
+        schema:
+          description: '''format'' or ''commitlog/NAME''. Default: list the commit log.'
+          type: string
+          maxLength: 100
+      - name: offset
+        in: query
+        required: false
+        schema:
+          description: The position in the file.
+          type: integer
+          minimum: 0
+          maximum: 1099511627776
+          default: 0
+      - name: length
+        in: query
+        required: false
+        schema:
+          description: How many bytes to read.
+          type: integer
+          minimum: 0
+          maximum: 524288
+          default: 0
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/whoami:
     get:
       operationId: whoami
@@ -5497,6 +5587,30 @@ components:
           type: array
           items:
             type: string
+    LogFilePart:
+      type: object
+      additionalProperties: false
+      required:
+      - sizeBytes
+      - base64
+      - files
+      properties:
+        sizeBytes:
+          type: integer
+          format: int64
+        base64:
+          type: string
+          contentEncoding: base64
+        files:
+          type: array
+          items:
+            type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Member:
       type: object
       additionalProperties: false
@@ -6161,6 +6275,30 @@ components:
           type: string
         slots:
           type: integer
+    SnapshotStep:
+      type: object
+      additionalProperties: false
+      required:
+      - lease
+      - allShards
+      - endOffset
+      properties:
+        lease:
+          type: integer
+          format: int64
+        allShards:
+          type: array
+          items:
+            type: string
+        endOffset:
+          type: integer
+          format: int64
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Status:
       type: object
       additionalProperties: false

@@ -62,6 +62,7 @@ public final class Administrator {
     private final Timings timings;
     private final KeyAdministration keys;
     private final Changes changes;
+    private final SnapshotBarrier snapshot;
     private final PlacementAdmin placement;
     private final MoveAdministration moves;
     private final UnreachableData unreachableData;
@@ -92,6 +93,7 @@ public final class Administrator {
         this.messages = new MessageListing(shard, dispatcher, rooms.settings().policy());
         this.census = new Census(shard, dispatcher, rooms.settings().policy(), slices, ages);
         this.delayed = new DelayedListing(shard, dispatcher);
+        this.snapshot = new SnapshotBarrier(shard, rooms.topology().ownership());
         this.space = new SpaceReport(shard);
         this.keys = new KeyAdministration(dispatcher, new Redeliveries(dispatcher));
         this.changes = new Changes(rooms, sessions, dispatcher, keys, door);
@@ -138,6 +140,10 @@ public final class Administrator {
 
     public MoveAdministration moves() {
         return moves;
+    }
+
+    public SnapshotBarrier snapshot() {
+        return snapshot;
     }
 
     public SpaceReport space() {

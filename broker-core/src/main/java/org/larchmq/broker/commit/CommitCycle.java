@@ -118,6 +118,12 @@ public final class CommitCycle {
 
     // ---- the cycle
 
+    /** While paused, the shard withholds confirmations and deliveries, like a leader without a lease. Replication continues. */
+    public void setPaused(boolean paused) {
+        ledger.setPaused(paused);
+        schedule();
+    }
+
     /** Has a client's link flushed at the end of the cycle. */
     public void touched(SessionOutput link) {
         toFlush.add(link);

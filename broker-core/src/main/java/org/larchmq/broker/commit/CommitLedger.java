@@ -29,6 +29,7 @@ public final class CommitLedger {
     /** Where the batches end that are not committed. */
     private final ArrayDeque<Long> underWay = new ArrayDeque<>();
 
+    private boolean isPaused;
     private long mark;
     private long batchEnd;
 
@@ -68,7 +69,11 @@ public final class CommitLedger {
 
     /** Whether clients may be told anything now; see {@link CommitPolicy#mayServe}. */
     boolean mayServe() {
-        return policy.mayServe();
+        return !isPaused && policy.mayServe();
+    }
+
+    void setPaused(boolean paused) {
+        isPaused = paused;
     }
 
     /** Says that the log was written; see {@link CommitPolicy#written}. */

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +81,11 @@ final class BackupCommand implements Callable<Integer> {
             description = "How long to wait until a cluster member has all committed entries. Default: 30.")
     private String timeout = "30";
 
+    @Option(
+            names = "--all-shards",
+            description = "Copy all shards of the cluster as of one moment, from their leaders, into TARGET/SHARD.")
+    private boolean allShards;
+
     private long mark; // the copy goes up to here
 
     @Override
@@ -99,6 +105,59 @@ final class BackupCommand implements Callable<Integer> {
                     ExitCodes.USAGE,
                     target + " is inside the data directory's commit log. Remedy: name a directory outside " + source);
         }
+        output.printDone(
+                spec.commandLine().getOut(),
+                allShards ? backUpAllShards(partial, complete) : backUpBroker(partial, complete, timeoutSeconds));
+        return ExitCodes.OK;
+    }
+
+    private Map<String, Object> backUpAllShards(Path partial, Path complete) throws IOException {
+        if (settings.areGiven() || spec.commandLine().getParseResult().hasMatchedOption("--timeout"))
+            throw new CommandException(
+                    ExitCodes.USAGE, "--all-shards takes neither settings nor --timeout. Remedy: leave them out");
+        RunningBroker broker = BrokerTarget.in(data.directory());
+        if (broker.adminUrl().isEmpty())
+            throw new CommandException(
+                    ExitCodes.FAILED,
+                    "the broker runs with admin.port: off. Remedy: use another broker, or restart it with a port");
+        AdminClient client = AdminClient.of(broker);
+        Map<String, Long> endOffsets = new LinkedHashMap<>();
+        long sizeBytes = 0;
+        createLikeSource(partial);
+        try {
+            try (ClusterSnapshot snapshot = new ClusterSnapshot(client)) {
+                List<String> shards = snapshot.take();
+                sizeBytes = snapshot.sizeBytes();
+                try (ReadProgress progress = ReadProgress.onStandardError(sizeBytes)) {
+                    for (String shard : shards) {
+                        createLikeSource(partial.resolve(shard));
+                        try (DataDirectory copy = new DataDirectory(new NioDisk(partial.resolve(shard)))) {
+                            endOffsets.put(shard, snapshot.copy(shard, copy.disk(), progress));
+                        }
+                    }
+                }
+            }
+            // this replays each log, which could outlast the leases if it came between the copies
+            for (String shard : endOffsets.keySet()) {
+                Disk copy = new NioDisk(partial.resolve(shard));
+                extractUsers(copy, partial.resolve(shard));
+                markAsBackup(new RemoteLogDisk(client, shard), copy);
+            }
+            new NioDisk(partial).syncDirectory("");
+        } catch (IOException | RuntimeException e) {
+            delete(partial);
+            if (isDiskFull(e)) throw diskFull(sizeBytes, e);
+            throw e;
+        }
+        publish(partial, complete);
+        String summary = "The backup in %s has all shards as of one moment: %s. Every entry was checked."
+                .formatted(target, String.join(", ", endOffsets.keySet()));
+        return Json.of("summary", summary, "directory", complete.toString(), "endOffsets", endOffsets);
+    }
+
+    private Map<String, Object> backUpBroker(Path partial, Path complete, int timeoutSeconds)
+            throws IOException, InterruptedException {
+        Path source = data.directory();
         Disk disk = NioDisk.readOnly(source);
         DataDirectory.requireSupportedFormat(disk);
         boolean isMember = Directory.isMember(disk) || disk.exists(Directory.ADDRESS);
@@ -110,28 +169,19 @@ final class BackupCommand implements Callable<Integer> {
         }
 
         Object warningBefore = isMember ? null : status().get("backupWarning");
-        Files.createDirectories(partial.getParent());
-        Files.copy(source, partial); // makes an empty directory with the same permissions
+        createLikeSource(partial);
         long endOffset;
         try (DataDirectory copy = new DataDirectory(new NioDisk(partial))) {
             endOffset = copyLog(disk, copy.disk(), isMember, timeoutSeconds);
             if (isMember) extractUsers(copy.disk(), partial);
             else copyUsers(partial);
-            copyFormat(copy.disk());
-            RestoreMarker.write(copy.disk());
+            markAsBackup(disk, copy.disk());
         } catch (IOException | RuntimeException e) {
             delete(partial); // so that the command can be repeated
-            if (e instanceof StoreException failure && failure.error() == StoreError.DISK_FULL) {
-                throw new CommandException(
-                        ExitCodes.FAILED,
-                        "the disk of " + target + " is full. Remedy: choose a target with "
-                                + Words.size(StoppedStore.logBytes(source)) + " of free space",
-                        e);
-            }
+            if (isDiskFull(e)) throw diskFull(StoppedStore.logBytes(source), e);
             throw e;
         }
-        Files.move(partial, complete, StandardCopyOption.ATOMIC_MOVE);
-        new NioDisk(complete.getParent()).syncDirectory("");
+        publish(partial, complete);
         int users = new UsersFile(complete.resolve(USERS)).rules().users().size();
         String summary = "The backup in %s has the committed log up to %,d; every entry was checked. It has %s."
                         .formatted(target, endOffset, Words.count(users, "user"))
@@ -143,14 +193,39 @@ final class BackupCommand implements Callable<Integer> {
             result.put("warning", warning);
             spec.commandLine().getErr().println(warning);
         }
-        output.printDone(spec.commandLine().getOut(), result);
-        return ExitCodes.OK;
+        return result;
     }
 
-    /** Empty with one shard, or if the broker cannot be asked. */
+    /** Makes an empty directory with the permissions of the data directory. */
+    private void createLikeSource(Path directory) throws IOException {
+        Files.createDirectories(directory.getParent());
+        Files.copy(data.directory(), directory);
+    }
+
+    private static void publish(Path partial, Path complete) throws IOException {
+        Files.move(partial, complete, StandardCopyOption.ATOMIC_MOVE);
+        new NioDisk(complete.getParent()).syncDirectory("");
+    }
+
+    private static boolean isDiskFull(Exception e) {
+        return e instanceof StoreException failure && failure.error() == StoreError.DISK_FULL;
+    }
+
+    private CommandException diskFull(long neededBytes, Exception cause) {
+        return new CommandException(
+                ExitCodes.FAILED,
+                "the disk of " + target + " is full. Remedy: choose a target with " + Words.size(neededBytes)
+                        + " of free space",
+                cause);
+    }
+
+    /** Empty if the cluster is known to have one shard. */
     private String shardReminder() {
-        Object shard = status().get(ShardFields.SHARD);
-        return shard == null ? "" : " It covers only shard '" + shard + "'; back up the other shards too.";
+        Map<String, Object> status = status();
+        Object shard = status.get(ShardFields.SHARD);
+        if (shard == null && !status.isEmpty()) return "";
+        return " It covers only " + (shard == null ? "this broker's shard" : "shard '" + shard + "'")
+                + "; use --all-shards to back up a cluster with several shards.";
     }
 
     /** Empty if the broker cannot be asked. */
@@ -238,12 +313,16 @@ final class BackupCommand implements Callable<Integer> {
         return Configuration.load(Optional.empty(), Map.of(), inForce).usersFile(data.directory());
     }
 
-    /** The release that wrote the source must be able to open the backup. Read last, since the version only rises. */
-    private void copyFormat(Disk copy) throws IOException {
-        try (DiskFile format = copy.open(FORMAT, false)) {
-            format.write(ByteBuffer.wrap(Files.readAllBytes(data.directory().resolve(FORMAT))), 0);
+    /** The release that wrote the source must be able to open the backup. Call it last, since the format only rises. */
+    private static void markAsBackup(Disk source, Disk copy) {
+        try (DiskFile original = source.open(FORMAT, false);
+                DiskFile format = copy.open(FORMAT, false)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) original.size());
+            original.read(bytes, 0);
+            format.write(bytes.flip(), 0);
             format.force(true);
         }
+        RestoreMarker.write(copy);
     }
 
     private static void delete(Path directory) throws IOException {

@@ -21,6 +21,7 @@ public final class Operations {
                     DeduplicationOperations.all(),
                     ClusterOperations.all(),
                     ShardOperations.all(),
+                    BackupOperations.all(),
                     AccessOperations.all(),
                     AccessKeyOperations.all())
             .flatMap(List::stream)

@@ -55,16 +55,26 @@ public final class BackupLease implements AutoCloseable {
         renewedMillis = nowMillis;
     }
 
+    /** Identifies the lease until it is renewed. */
+    public long id() {
+        return renewedMillis;
+    }
+
+    /** Ends a lease that was taken for a backup on another machine. */
+    public static void release(Disk disk, String directory, long id) {
+        attempt(() -> disk.delete(path(directory, id)));
+    }
+
     @Override
     public void close() {
-        attempt(() -> disk.delete(path(renewedMillis)));
+        release(disk, directory, renewedMillis);
     }
 
     private void create(long fromMillis) {
-        attempt(() -> disk.open(path(fromMillis), true).close());
+        attempt(() -> disk.open(path(directory, fromMillis), true).close());
     }
 
-    private String path(long fromMillis) {
+    private static String path(String directory, long fromMillis) {
         return directory + "/" + PREFIX + (fromMillis + DURATION_MILLIS);
     }
 

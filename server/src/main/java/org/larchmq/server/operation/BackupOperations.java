@@ -1,0 +1,130 @@
+package org.larchmq.server.operation;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.Node;
+import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.io.Clock;
+import org.larchmq.store.io.Disk;
+import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.NioDisk;
+import org.larchmq.store.io.StoreException;
+import org.larchmq.store.log.BackupLease;
+
+/**
+ * The operations behind {@code larchmq backup --all-shards}. The log contains the secrets of access keys, which no role may read, so
+ * they serve only the owner of a data directory.
+ */
+@NullMarked
+public final class BackupOperations {
+    /** Fits what a follower relays. */
+    public static final int MAX_READ_BYTES = 512 << 10;
+
+    public static final long MAX_ID = 1L << 53;
+
+    private static final Parameter<Step> STEP = Parameter.choice(
+                    "step", "Postpone or allow the deletion of log segments, or pause or resume the shard.", Step.class)
+            .or(Step.LEASE);
+    private static final Parameter<Long> ID = Parameter.number(
+                    "id", "The lease to replace or release, or a number that identifies the pause.", 0, MAX_ID)
+            .or(0L);
+    private static final Parameter<String> FILE = Parameter.text(
+                    "file", "'format' or 'commitlog/NAME'. Default: list the commit log.", 100)
+            .or("");
+    private static final Parameter<Long> OFFSET =
+            Parameter.number("offset", "The position in the file.", 0, 1L << 40).or(0L);
+    private static final Parameter<Long> LENGTH = Parameter.number(
+                    "length", "How many bytes to read.", 0, MAX_READ_BYTES)
+            .or(0L);
+
+    public enum Step {
+        LEASE,
+        PAUSE,
+        RESUME,
+        RELEASE
+    }
+
+    /** Has {@code lease} after LEASE, {@code allShards} after PAUSE, and {@code endOffset} after RESUME. */
+    public record SnapshotStep(long lease, List<String> allShards, long endOffset) {}
+
+    /** A part of a file, or the names of the log's files. The size of a missing file is -1. */
+    public record LogFilePart(long sizeBytes, byte[] base64, List<String> files) {}
+
+    private BackupOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                Operation.changing(
+                                "shard snapshot",
+                                "Run a step of 'backup --all-shards'; only for the owner of a data directory.")
+                        .shards(ShardPlan.ONE_SHARD)
+                        .by(ConsoleRole.ADMIN)
+                        .with(STEP, ID)
+                        .answers(SnapshotStep.class, BackupOperations::step),
+                // not audited, since a backup makes thousands of these calls between its audited steps
+                Operation.reading(
+                                "shard read",
+                                "Read a part of the log for 'backup --all-shards'; only for the owner of a data directory.")
+                        .shards(ShardPlan.ONE_SHARD)
+                        .by(ConsoleRole.ADMIN)
+                        .with(FILE, OFFSET, LENGTH)
+                        .answers(LogFilePart.class, BackupOperations::read));
+    }
+
+    private static SnapshotStep step(Call call) {
+        Node node = permittedNode(call);
+        Disk disk = new NioDisk(node.settings().dataDirectory());
+        long id = call.get(ID);
+        return switch (call.get(STEP)) {
+            case LEASE -> {
+                long lease = new BackupLease(disk, DataDirectory.COMMIT_LOG, Clock.system()).id();
+                if (lease != id) BackupLease.release(disk, DataDirectory.COMMIT_LOG, id);
+                yield new SnapshotStep(lease, List.of(), 0);
+            }
+            case PAUSE ->
+                new SnapshotStep(0, node.read(shard -> shard.snapshot().pause(id)), 0);
+            case RESUME ->
+                new SnapshotStep(
+                        0, List.of(), node.ask(shard -> shard.snapshot().resume(id)));
+            case RELEASE -> {
+                BackupLease.release(disk, DataDirectory.COMMIT_LOG, id);
+                yield new SnapshotStep(0, List.of(), 0);
+            }
+        };
+    }
+
+    private static LogFilePart read(Call call) {
+        Disk disk = NioDisk.readOnly(permittedNode(call).settings().dataDirectory());
+        String path = call.get(FILE);
+        if (path.isEmpty()) return new LogFilePart(0, new byte[0], disk.list(DataDirectory.COMMIT_LOG));
+        if (!path.matches("format|" + DataDirectory.COMMIT_LOG + "/\\w[\\w.-]*"))
+            throw AdminError.BAD_REQUEST.because(
+                    "that file is not part of a backup", "name 'format' or 'commitlog/NAME'");
+        try (DiskFile file = disk.open(path, false)) {
+            ByteBuffer bytes = ByteBuffer.allocate(call.get(LENGTH).intValue());
+            int count = file.read(bytes, call.get(OFFSET));
+            return new LogFilePart(file.size(), Arrays.copyOf(bytes.array(), count), List.of());
+        } catch (StoreException e) {
+            if (disk.exists(path)) throw e;
+            return new LogFilePart(-1, new byte[0], List.of());
+        }
+    }
+
+    private static Node permittedNode(Call call) {
+        Node node = call.services().node();
+        if (node.leadingEpoch() == 0)
+            throw AdminError.CONFLICT.because(
+                    "a standalone broker has no shards", "run 'larchmq backup' without --all-shards");
+        if (!call.caller().user().equals(Caller.OWNER))
+            throw AdminError.FORBIDDEN.because(
+                    "only the owner of a data directory may call '"
+                            + call.operation().name() + "'",
+                    "run 'larchmq backup --all-shards' with --data on a broker's machine");
+        return node;
+    }
+}
