@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
@@ -57,6 +58,13 @@ public final class TestBrokers implements AutoCloseable {
         awaitReady(get(1));
         awaitReady(get(2));
         makeFirstLead();
+    }
+
+    /** Starts a shard with a single replica. */
+    void startOne(String... options) throws Exception {
+        commonOptions = Stream.concat(Stream.of(options), Stream.of("--set=cluster.replicas=1"))
+                .toList();
+        start(add("data0"), "--port", "0", "--bootstrap");
     }
 
     /** Waits until all have the same log and the first one leads. */
@@ -136,7 +144,7 @@ public final class TestBrokers implements AutoCloseable {
         broker.process = LarchProcess.main(directory, command.toArray(new String[0]));
     }
 
-    private static void awaitReady(Broker broker) throws InterruptedException {
+    static void awaitReady(Broker broker) throws InterruptedException {
         broker.port = broker.process.awaitReady();
         broker.process.awaitError("Other brokers join with --seed"); // the log has a thread of its own
         Matcher seed = SEED.matcher(broker.process.errors());
