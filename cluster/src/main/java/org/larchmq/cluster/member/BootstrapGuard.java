@@ -59,7 +59,7 @@ final class BootstrapGuard {
                     "LMQ508 --bootstrap is ignored: the seed {} belongs to another shard, and does not report the"
                             + " brokers of 'main'. Remedy: remove the flag; if all disks of 'main' are lost, start this"
                             + " broker once with --bootstrap and without seeds, restart it with them, and run 'larchmq"
-                            + " shard replace main'",
+                            + " shard replace main'. See docs/operate/backup.md",
                     seed);
             LOG.debug("The seed {} did not report the brokers of main", seed, e);
             return true;
@@ -68,7 +68,7 @@ final class BootstrapGuard {
             if (shardAt(broker).filter(cluster.shard()::equals).isEmpty()) continue;
             LOG.warn(
                     "LMQ508 --bootstrap is ignored: shard 'main' still has a broker at {}. Remedy: remove the flag; to"
-                            + " replace the whole shard, stop its brokers first",
+                            + " replace the whole shard, stop its brokers first. See docs/operate/backup.md",
                     broker);
             return true;
         }

@@ -64,7 +64,8 @@ final class Joining {
         isShardNameTaken = true;
         LOG.warn(
                 "LMQ508 --bootstrap is ignored: the cluster already has a shard '{}', and this broker waits to join it. Remedy: remove"
-                        + " the flag; if all disks of that shard are lost, restore a backup or remove the shard first",
+                        + " the flag; if all disks of that shard are lost, restore a backup or remove the shard first."
+                        + " See docs/operate/backup.md",
                 cluster.shard());
     }
 
@@ -88,7 +89,7 @@ final class Joining {
         LOG.warn(
                 "LMQ507 No broker of {}cluster '{}' answers at {}, or none has its log yet: this one waits for it, and joins then."
                         + " If it never comes, check --seed, and whether the first broker was started with --bootstrap."
-                        + " If all disks of its shard are lost, {}",
+                        + " If all disks of its shard are lost, {}. See docs/operate/backup.md",
                 cluster.isMainShard() ? "" : "shard '" + cluster.shard() + "' of ",
                 cluster.name(),
                 cluster.seeds().isEmpty() ? "the addresses from cluster.discovery" : String.join(", ", cluster.seeds()),
