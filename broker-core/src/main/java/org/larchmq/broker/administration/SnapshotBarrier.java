@@ -8,7 +8,6 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
-import org.larchmq.routing.PlacementRule;
 
 /**
  * Fixes this shard's offset in a backup of all shards. A paused shard reveals nothing that it logs after that offset. If all shards
@@ -37,11 +36,6 @@ public final class SnapshotBarrier {
         // a restored shard has a new store id, so the receiver would not recognize a batch that it already has
         if (ownership.move() != null || !shard.state().moves().outbox().isEmpty())
             throw refusal("messages are moving between shards; back up when 'larchmq move show' reports no move");
-        for (PlacementRule rule : ownership.routes().rules()) {
-            if (rule.isChanging())
-                throw refusal("the placement of '" + rule.pattern() + "' is changing; back up when that is complete,"
-                        + " and see what it waits for with 'larchmq placement show'");
-        }
         Pause begun = new Pause(id, shard.log().endOffset());
         setPause(begun);
         shard.cycle().runLater(MAX_PAUSE_MILLIS, () -> {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.message.DestinationKind.QUEUE;
 
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -12,6 +15,7 @@ import org.larchmq.broker.administration.SnapshotBarrier;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.store.io.SimulatedDisk;
 
 class SnapshotBarrierTest extends ShardScenario {
     @Test
@@ -58,13 +62,31 @@ class SnapshotBarrierTest extends ShardScenario {
     }
 
     @Test
-    void aPlacementChangePreventsThePause() {
+    void aWaitingChangeIsRestoredWithItsHolds() {
         store("main", QUEUE, "q", new Draft());
         place("q", "b");
-        assertThatThrownBy(() -> pause(1)).hasMessageContaining("the placement of 'q' is changing");
+        store("b", QUEUE, "q", new Draft());
+        pause(1);
+        resume(1);
+        Map<String, SimulatedDisk> backups = new TreeMap<>();
+        for (String shard : shards.names) backups.put(shard, shards.backUp(shard));
+        shards.names.forEach(shards::crash);
+        backups.forEach(shards::restore);
+        for (String shard : shards.names) shards.replace(shard, false);
 
+        SimulatedClient consumer = consume("b", "q");
+        shards.advance(1_000);
+        assertThat(consumer.deliveries).isEmpty();
         drain("main", "q");
-        assertThat(pause(1)).isNotEmpty();
+        assertThat(consumer.deliveries).hasSize(1);
+        assertThat(shards.routes().ruleFor("q").isChanging()).isFalse();
+    }
+
+    @Test
+    void aMovePreventsThePause() {
+        store("main", QUEUE, "q", new Draft());
+        admin(admin -> admin.set("q", List.of("b"), null, false, OptionalInt.of(1), false));
+        assertThatThrownBy(() -> pause(1)).hasMessageContaining("larchmq move show");
     }
 
     private List<String> pause(long id) {
