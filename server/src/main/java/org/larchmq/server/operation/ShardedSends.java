@@ -99,9 +99,9 @@ final class ShardedSends {
         return owner(routes, trail != null && followsOrigin ? trail.originName() : message.name(), message.content());
     }
 
-    /** As in the client, messages with neither a group nor a deduplication id share one slot, so that they stay in order. */
+    /** As in the client, messages without a key share one slot, so that they stay in order. */
     private static String owner(Routes routes, String name, MessageRef message) {
-        int slot = new MessageSlots().ignoringQueueNumber(message);
+        int slot = new MessageSlots().of(message);
         String owner = routes.route(name).owner(slot == MessageSlots.NONE ? Slots.of(name) : slot);
         if (owner != null) return owner;
         throw AdminError.NOT_READY.because(
