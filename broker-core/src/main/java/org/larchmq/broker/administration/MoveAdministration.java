@@ -45,7 +45,10 @@ public final class MoveAdministration {
     public MoveSource source() {
         MoveOrder order = ownership.move();
         ShardMoves moves = shard.state().moves();
-        boolean isSource = order != null && order.sources().contains(ownership.self());
+        boolean isSource = order != null
+                && (order.sources().contains(ownership.self())
+                        || order.reversed().stream()
+                                .anyMatch(rule -> rule.route().takers().contains(ownership.self())));
         return new MoveSource(
                 ownership.isSharded() && (isSource || !moves.outbox().isEmpty()), moves.batchId());
     }
