@@ -48,6 +48,38 @@ public record ClusterStatus(
         otherClusters = List.copyOf(otherClusters);
     }
 
+    /** Without other clusters. */
+    public ClusterStatus(
+            String name,
+            boolean joined,
+            int epoch,
+            int voters,
+            int wantedVoters,
+            int majority,
+            boolean fromLeader,
+            String leader,
+            Optional<LogState> log,
+            long committedOffset,
+            boolean asyncFlush,
+            String problem,
+            List<ReplicaStatus> brokers) {
+        this(
+                name,
+                joined,
+                epoch,
+                voters,
+                wantedVoters,
+                majority,
+                fromLeader,
+                leader,
+                log,
+                committedOffset,
+                asyncFlush,
+                problem,
+                brokers,
+                List.of());
+    }
+
     /** The end of a log, and the cluster's feature level as recorded in it. */
     public record LogState(int epoch, long endOffset, int featureLevel) {}
 

@@ -54,6 +54,9 @@ record ClusterReport(ClusterStatus status) {
 
     private List<String> nextSteps() {
         List<String> steps = new ArrayList<>();
+        if (!status.otherClusters().isEmpty())
+            steps.add("A separate cluster with this name runs at " + String.join(", ", status.otherClusters()) + ". "
+                    + ClusterStatus.OTHER_CLUSTER_REMEDY + ".");
         status.addressConflict().ifPresent(conflict -> steps.add(conflict.remedy() + "."));
         for (ReplicaStatus broker : status.brokers()) {
             if (broker.isReachable()) continue;
