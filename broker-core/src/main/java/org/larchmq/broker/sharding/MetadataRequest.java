@@ -82,6 +82,14 @@ public sealed interface MetadataRequest {
         }
     }
 
+    /** Type 7: asks a shard whether it has parts of transactions with this coordinator. The reply is one byte, 1 if so. */
+    record HasParts(String coordinator) implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return new ByteWriter(64).putByte(7).putShortString(coordinator).toByteArray();
+        }
+    }
+
     /** The reply to a request that has a yes or no answer. */
     static CallResult reply(boolean yes) {
         return new CallResult.Answered(new byte[] {(byte) (yes ? 1 : 0)});
@@ -107,6 +115,7 @@ public sealed interface MetadataRequest {
             case 4 -> new IsRetired(in.getLong());
             case 5 -> new CatchUp(in.getLong(), in.getLong(), in.getLong());
             case 6 -> new Settled(in.getLong());
+            case 7 -> new HasParts(ShardInfo.decodeName(in));
             default -> throw ProtocolException.malformed("unknown metadata request");
         };
     }

@@ -69,7 +69,8 @@ public final class ShardCalls {
         }
     }
 
-    private static void handle(Handler handler, String shard, byte[] request, Consumer<CallResult> reply) {
+    /** Runs a handler, and turns its refusal or a full disk into the reply. */
+    static void handle(Handler handler, String shard, byte[] request, Consumer<CallResult> reply) {
         try {
             handler.handle(shard, request, reply);
         } catch (ProtocolException e) {

@@ -67,6 +67,13 @@ public final class ShardDirectory {
         return shard(shard).flatMap(known -> network.leader(shard, known.storeId()));
     }
 
+    /** What an operator can do about a shard other than main that has no reachable leader. */
+    public static String remedyForUnreachable(String shard) {
+        return "start shard '" + shard
+                + "', or if it is lost for good, abandon its messages with 'larchmq shard remove " + shard
+                + " --force'";
+    }
+
     /** Adds a listener for changes of shards, addresses and leaders. */
     public void onChange(Runnable listener) {
         listeners.add(listener);

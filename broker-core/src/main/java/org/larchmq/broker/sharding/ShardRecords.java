@@ -90,12 +90,19 @@ public final class ShardRecords {
 
     /** Whether a shard has retired stores, and all are settled. Transactions do not say which of them coordinated. */
     static boolean isSettled(MetadataRecords records, String shard) {
+        return !retiredStores(records, shard).isEmpty() && !hasUnsettledStore(records, shard);
+    }
+
+    static boolean hasUnsettledStore(MetadataRecords records, String shard) {
+        return retiredStores(records, shard).stream().anyMatch(store -> records.get(SETTLED + store).length == 0);
+    }
+
+    private static List<String> retiredStores(MetadataRecords records, String shard) {
         byte[] name = Utf8.encode(shard);
-        List<String> stores = records.under(RETIRED).entrySet().stream()
+        return records.under(RETIRED).entrySet().stream()
                 .filter(record -> Arrays.equals(record.getValue(), name))
                 .map(record -> record.getKey().substring(RETIRED.length()))
                 .toList();
-        return !stores.isEmpty() && stores.stream().allMatch(store -> records.get(SETTLED + store).length > 0);
     }
 
     private static String retiredKey(long storeId) {

@@ -32,6 +32,7 @@ public final class ShardRegistry {
     private final ClusterMetadata metadata;
     private final MetadataPublisher publisher;
     private final MainRecovery recovery;
+    private final NameReuseGuard nameReuse;
     /** Restored stores that claim a shard's name. */
     private final Map<String, ShardInfo> applicants = new TreeMap<>();
 
@@ -53,6 +54,7 @@ public final class ShardRegistry {
         this.directory = directory;
         this.metadata = metadata;
         this.publisher = new MetadataPublisher(core, directory.self(), calls);
+        this.nameReuse = new NameReuseGuard(core.state(), directory, calls);
         this.recovery = new MainRecovery(core, network, calls, metadata);
     }
 
@@ -116,11 +118,13 @@ public final class ShardRegistry {
         for (ShardInfo shard : directory.shards()) {
             String name = shard.name();
             if (name.equals(directory.self()) || featureLevels.getOrDefault(name, FeatureLevel.V2) >= level) continue;
+            String remedy = directory.leader(name).isEmpty()
+                    ? ShardDirectory.remedyForUnreachable(name)
+                    : "upgrade its brokers, run 'larchmq cluster upgrade' on one of them, and try again a few seconds later";
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
                     feature + " needs feature level " + level + " on every shard, and shard '" + name
-                            + "' has not reported it; upgrade its brokers, run 'larchmq cluster upgrade' on one of"
-                            + " them, and try again a few seconds later");
+                            + "' has not reported it; " + remedy);
         }
     }
 
@@ -198,6 +202,17 @@ public final class ShardRegistry {
 
     /** Serves {@link ShardService#METADATA}. */
     void handle(String from, byte[] bytes, Consumer<CallResult> reply) {
+        if (nameReuse.concerns(from) && isFromNewShard(MetadataRequest.decode(bytes)))
+            nameReuse.check(from, () -> ShardCalls.handle(this::answer, from, bytes, reply), reply);
+        else answer(from, bytes, reply);
+    }
+
+    private static boolean isFromNewShard(MetadataRequest request) {
+        return request instanceof MetadataRequest.Check
+                || (request instanceof MetadataRequest.Poll poll && poll.version() == 0);
+    }
+
+    private void answer(String from, byte[] bytes, Consumer<CallResult> reply) {
         MetadataRequest request = MetadataRequest.decode(bytes);
         if (request instanceof MetadataRequest.Poll poll) {
             poll(poll, reply);
@@ -215,6 +230,8 @@ public final class ShardRegistry {
                             : MetadataPublisher.UNCHANGED);
         } else if (request instanceof MetadataRequest.IsRetired asked) {
             reply.accept(MetadataRequest.reply(ShardRecords.isRetired(records, asked.storeId())));
+        } else if (request instanceof MetadataRequest.HasParts asked) {
+            reply.accept(MetadataRequest.reply(nameReuse.hasPartsOf(asked.coordinator())));
         } else if (request instanceof MetadataRequest.Settled settled) {
             boolean isRecorded =
                     core.journal().supports(FeatureLevel.V3) && ShardRecords.isRetired(records, settled.storeId());

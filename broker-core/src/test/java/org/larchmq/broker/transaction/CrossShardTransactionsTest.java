@@ -340,6 +340,42 @@ class CrossShardTransactionsTest {
         assertThat(b.broker.shard.administrator().transactionsInDoubt()).hasSize(hasDecided ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theNameOfALostCoordinatorIsRefusedUntilItsPartsAreCompleted(boolean isParticipantDown) {
+        Node c = new Node("c");
+        CrossShardId ofC = prepareFor(c);
+        b.losePower();
+        c.step(new Decide(ofC, null, SENDS_OF_B, c.client.work(1, List.of(), List.of())));
+        c.losePower();
+        main.broker.shard.sharding().registry().remove("c");
+        if (!isParticipantDown) b.start();
+
+        startEmpty("c");
+        if (isParticipantDown) b.start();
+        network.advance(5_000);
+
+        assertThat(b.broker.shard.administrator().transactionsInDoubt()).hasSize(1);
+        assertThat(network.rejections.remove("c"))
+                .contains("another --shard", isParticipantDown ? "start shard 'b'" : "larchmq transactions commit");
+
+        String part = ofC.branch(Part.SENDS).toString();
+        b.broker.shard.administrator().submit(admin -> admin.changes().decide(part, true));
+        network.advance(100);
+        b.broker.shard.administrator().submit(admin -> admin.changes().forget(part));
+        network.detach("c");
+        startEmpty("c");
+
+        assertThat(main.broker.shard.sharding().directory().shard("c")).isPresent();
+        assertResolved(0, 1);
+    }
+
+    private void startEmpty(String shard) {
+        network.changeStoreId(shard);
+        network.start(shard, new SimulatedDisk(2), clock, settings);
+        network.advance(5_000);
+    }
+
     @Test
     void aRemovedCoordinatorDecidesNothing() {
         Node c = new Node("c");
