@@ -37,6 +37,14 @@ public record ShardReport(boolean isComplete, List<String> obstacles, List<Strin
         return new ShardReport(isComplete, obstacles, names);
     }
 
+    /** Lists remedies after the obstacles, if there are any. */
+    public ShardReport withRemedies(List<String> remedies) {
+        if (isClear()) return this;
+        List<String> lines = new ArrayList<>(obstacles);
+        lines.addAll(remedies);
+        return new ShardReport(isComplete, lines, items);
+    }
+
     public boolean isClear() {
         return obstacles.isEmpty();
     }

@@ -1,14 +1,17 @@
 package org.larchmq.broker.placement;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.WaitCycles;
+import org.larchmq.broker.sharding.ShardDirectory;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -64,21 +67,27 @@ final class ChangePlanner {
         return List.of(change(pattern, above.to(), Intent.REMOVE));
     }
 
-    List<PlacementRule> drain(String shard) {
+    List<PlacementRule> drain(String shard, Predicate<String> isReachable) {
         requireShard(shard);
+        String successor = successorOf(shard, isReachable);
         List<PlacementRule> changes = new ArrayList<>();
-        for (PlacementRule rule : ownedBy(shard)) {
-            List<String> rest = rule.to().shards().stream()
-                    .filter(other -> !other.equals(shard))
-                    .toList();
-            SlotTable target = (rule.awaitsSwitch() ? rule.from() : rule.to())
-                    .rebalance(
-                            rest.isEmpty() ? List.of(successorOf(shard)) : rest,
-                            rule.to().by());
+        for (PlacementRule rule : ownedBy(shard))
+            if (rule.awaitsSwitch()) changes.add(redirect(rule, tableWithout(rule, shard, successor)));
+        // a redirected rule can no longer become unset, so it does not hold up the rule that encloses it
+        ChangePlanner redirected = new ChangePlanner(routes.with(changes), version);
+        for (PlacementRule rule : redirected.ownedBy(shard)) {
             Intent intent = live(rule.pattern()).isPresent() ? Intent.UPDATE : Intent.CREATE;
-            changes.add(rule.awaitsSwitch() ? redirect(rule, target) : change(rule.pattern(), target, intent));
+            changes.add(redirected.change(rule.pattern(), tableWithout(rule, shard, successor), intent));
         }
         return changes;
+    }
+
+    private static SlotTable tableWithout(PlacementRule rule, String shard, String successor) {
+        List<String> rest = rule.to().shards().stream()
+                .filter(other -> !other.equals(shard))
+                .toList();
+        return (rule.awaitsSwitch() ? rule.from() : rule.to())
+                .rebalance(rest.isEmpty() ? List.of(successor) : rest, rule.to().by());
     }
 
     /** A change towards a shard that is lost would never finish, so a drain gives it another target. */
@@ -86,14 +95,14 @@ final class ChangePlanner {
         return checkNoCycle(rule.restart(target, Intent.UPDATE, version));
     }
 
-    /** Prefers a shard that is in use to one that may have been drained for removal. */
-    private String successorOf(String shard) {
+    /** Prefers a shard that is in use to one that may have been drained for removal, but any reachable one to one that may be lost. */
+    private String successorOf(String shard, Predicate<String> isReachable) {
         List<String> others = routes.shardNames().stream()
                 .filter(other -> !other.equals(shard))
                 .toList();
         return others.stream()
-                .filter(other -> !ownedBy(other).isEmpty())
-                .findFirst()
+                .filter(isReachable)
+                .min(Comparator.comparing(other -> ownedBy(other).isEmpty()))
                 .orElse(others.get(0));
     }
 
@@ -106,18 +115,25 @@ final class ChangePlanner {
                 .toList();
     }
 
-    PlacementRule cancel(String pattern) {
+    PlacementRule cancel(String pattern, Predicate<String> isReachable) {
         PlacementRule rule = require(pattern);
         if (!rule.isChanging()) throw refusal("'" + pattern + "' is not changing");
         if (rule.phase() == Phase.RELEASING)
-            throw refusal(
-                    "the new owners of '" + pattern
-                            + "' already store messages; wait for the change to finish, repeat its command with --move, or run 'larchmq placement release'");
-        if (!routes.shardNames().containsAll(rule.from().shards()))
-            throw refusal(
-                    "an old owner of '" + pattern + "' was removed, so the change has to finish; if a new owner is"
-                            + " lost too, run 'larchmq shard drain' for it");
+            throw refusal("the new owners of '" + pattern
+                    + "' already store messages; wait for the change to finish, repeat its command with --move, or run: "
+                    + commandToEnd(rule));
+        if (!hasAllOldOwners(rule))
+            throw refusal("an old owner of '" + pattern + "' was removed, so the change has to finish; "
+                    + remedyToFinish(rule, isReachable));
         return rule.cancel(version);
+    }
+
+    private String remedyToFinish(PlacementRule rule, Predicate<String> isReachable) {
+        return Stream.concat(rule.to().shards().stream(), rule.from().shards().stream())
+                .filter(shard -> routes.shardNames().contains(shard) && !isReachable.test(shard))
+                .findFirst()
+                .map(ShardDirectory::remedyForUnreachable)
+                .orElse("'larchmq placement show' says what it waits for");
     }
 
     PlacementRule release(String pattern) {
@@ -197,11 +213,20 @@ final class ChangePlanner {
         return rule.isChanging() && rule.intent() == Intent.REMOVE;
     }
 
-    static void requireStable(PlacementRule rule) {
-        if (rule.isChanging())
-            throw refusal("the placement of '" + rule.pattern()
-                    + "' is still changing; 'larchmq placement show' says what it waits for, and 'larchmq placement "
-                    + (rule.awaitsSwitch() ? "cancel" : "release") + "' ends it");
+    void requireStable(PlacementRule rule) {
+        if (!rule.isChanging()) return;
+        boolean canEnd = !rule.awaitsSwitch() || hasAllOldOwners(rule);
+        throw refusal("the placement of '" + rule.pattern()
+                + "' is still changing; 'larchmq placement show' says what it waits for"
+                + (canEnd ? ", and this ends it: " + commandToEnd(rule) : ""));
+    }
+
+    private boolean hasAllOldOwners(PlacementRule rule) {
+        return routes.shardNames().containsAll(rule.from().shards());
+    }
+
+    private static String commandToEnd(PlacementRule rule) {
+        return "larchmq placement " + (rule.awaitsSwitch() ? "cancel" : "release") + " '" + rule.pattern() + "'";
     }
 
     private Optional<PlacementRule> live(String pattern) {

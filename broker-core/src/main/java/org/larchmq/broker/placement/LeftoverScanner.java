@@ -151,7 +151,9 @@ final class LeftoverScanner {
             found.add(temporary
                     + " temporary destinations are in use, and cannot move: restart their applications with the"
                     + " address of another shard (see 'larchmq connection list --shard " + ownership.self() + "')");
-        if (state.branches().size() > 0) found.add(state.branches().size() + " transactions are prepared");
+        if (state.branches().size() > 0)
+            found.add(state.branches().size() + " transactions are prepared (see 'larchmq transactions list --shard "
+                    + ownership.self() + "')");
         if (state.crossShard().size() > 0)
             found.add(state.crossShard().size() + " cross-shard commits are not confirmed by their participants");
         return found;

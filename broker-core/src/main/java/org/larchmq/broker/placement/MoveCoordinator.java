@@ -75,12 +75,12 @@ final class MoveCoordinator {
         List<PlacementRule> changing = next.rules().stream()
                 .filter(rule -> rule.isChanging() && RulePatterns.covers(pattern, rule.pattern()))
                 .toList();
-        if (!changing.contains(next.ruleFor(pattern))) ChangePlanner.requireStable(next.ruleFor(pattern));
+        if (!changing.contains(next.ruleFor(pattern))) requireStable(next.ruleFor(pattern));
         List<PlacementRule> written = new ArrayList<>(rules);
         for (PlacementRule rule : changing) {
             if (!drained.isEmpty()
                     ? !rule.from().shards().contains(drained) && !rules.contains(rule)
-                    : !rule.pattern().equals(pattern)) ChangePlanner.requireStable(rule);
+                    : !rule.pattern().equals(pattern)) requireStable(rule);
             if (rule.phase() != PlacementRule.Phase.PREPARING) written.add(rewind(rule));
         }
         PlacementRule own = next.ruleFor(pattern);
@@ -99,8 +99,12 @@ final class MoveCoordinator {
     /** Messages can only be appended, so the newer ones of a change that has switched must first join the older ones. */
     private PlacementRule rewind(PlacementRule rule) {
         if (rule.awaitsSwitch()) return rule.restart(rule.to(), rule.intent(), ownership.nextVersion());
-        if (!ownership.routes().shardNames().containsAll(rule.from().shards())) ChangePlanner.requireStable(rule);
+        if (!ownership.routes().shardNames().containsAll(rule.from().shards())) requireStable(rule);
         return rule.prepare(rule.pattern(), rule.from(), PlacementRule.Intent.UPDATE, ownership.nextVersion());
+    }
+
+    private void requireStable(PlacementRule rule) {
+        new ChangePlanner(ownership.routes(), ownership.nextVersion()).requireStable(rule);
     }
 
     private static List<String> patterns(List<PlacementRule> rules) {

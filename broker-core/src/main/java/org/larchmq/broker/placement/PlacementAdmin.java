@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -20,6 +21,7 @@ import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.ownership.ShardReport;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
+import org.larchmq.broker.sharding.ShardDirectory;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.topology.TopicSubscriptions;
 import org.larchmq.message.ErrorCode;
@@ -118,7 +120,7 @@ public final class PlacementAdmin {
             OptionalInt moveRate,
             boolean dryRun) {
         return execute(dryRun, command -> {
-            List<PlacementRule> rules = intended().set(pattern, shards, by);
+            List<PlacementRule> rules = planChange(planner -> planner.set(pattern, shards, by));
             command.describe(
                     "'" + pattern + "'",
                     "placed on "
@@ -140,7 +142,7 @@ public final class PlacementAdmin {
             String pattern, boolean force, OptionalInt moveRate, boolean dryRun) {
         return execute(dryRun, command -> {
             command.describe("The rule '" + pattern + "'", "removed");
-            command.start(pattern, intended().unset(pattern), force, moveRate);
+            command.start(pattern, planChange(planner -> planner.unset(pattern)), force, moveRate);
         });
     }
 
@@ -154,7 +156,8 @@ public final class PlacementAdmin {
         return execute(dryRun, command -> {
             command.describe("Shard '" + shard + "'", "drained");
             command.drained = shard;
-            command.start(RulePatterns.ALL, intended().drain(shard), force, moveRate);
+            command.start(
+                    RulePatterns.ALL, planChange(planner -> planner.drain(shard, this::isReachable)), force, moveRate);
         });
     }
 
@@ -191,7 +194,7 @@ public final class PlacementAdmin {
         return execute(dryRun, command -> {
             command.describe("The change of '" + pattern + "'", "cancelled");
             moves.requireNone();
-            command.writeAndFinish(List.of(planner().cancel(pattern)));
+            command.writeAndFinish(List.of(planner().cancel(pattern, this::isReachable)));
         });
     }
 
@@ -219,7 +222,8 @@ public final class PlacementAdmin {
                     .toList();
             command.details.add("former owners: " + (shards.isEmpty() ? "none" : String.join(", ", shards)));
             command.ask(shards, new ShardQuery(ShardQuery.Kind.LEFTOVERS, "", pruned), report -> {
-                report.requireClear(ErrorCode.ILLEGAL_STATE, "pruning '" + pattern + "' could strand messages");
+                withOutageRemedies(shards, report)
+                        .requireClear(ErrorCode.ILLEGAL_STATE, "pruning '" + pattern + "' could strand messages");
                 if (!rules.equals(planner().prunable(pattern))) throw changedMeanwhile();
                 command.writeAndFinish(pruned);
             });
@@ -252,15 +256,14 @@ public final class PlacementAdmin {
                         "run 'larchmq shard drain " + shard + "' first; these rules use the shard");
         List<PlacementRule> rules = rulesNaming(shard);
         command.ask(List.of(shard), new ShardQuery(ShardQuery.Kind.LEFTOVERS, shard), report -> {
-            if (force
-                    && !report.isComplete()
-                    && sharding.directory().leader(shard).isEmpty()) {
+            if (force && !report.isComplete() && !isReachable(shard)) {
                 command.details.add("the shard is unreachable, and any messages on it are abandoned");
             } else {
-                report.requireClear(ErrorCode.ILLEGAL_STATE, "removing shard '" + shard + "' could lose data");
+                withRemovalRemedy(shard, report)
+                        .requireClear(ErrorCode.ILLEGAL_STATE, "removing shard '" + shard + "' could lose data");
                 rules.stream()
                         .filter(rule -> rule.from().shards().contains(shard))
-                        .forEach(ChangePlanner::requireStable);
+                        .forEach(planner()::requireStable);
             }
             if (!rules.equals(rulesNaming(shard))) throw changedMeanwhile();
             if (!dryRun && !isPruned && report.isComplete()) {
@@ -277,6 +280,28 @@ public final class PlacementAdmin {
             if (!dryRun) remove(shard, rules);
             command.finish();
         });
+    }
+
+    private boolean isReachable(String shard) {
+        return shard.equals(ownership.self())
+                || sharding.directory().leader(shard).isPresent();
+    }
+
+    private ShardReport withRemovalRemedy(String shard, ShardReport leftovers) {
+        return leftovers.isComplete()
+                ? leftovers.withRemedies(List.of(moveRemedy(shard)))
+                : withOutageRemedies(List.of(shard), leftovers);
+    }
+
+    private ShardReport withOutageRemedies(List<String> asked, ShardReport report) {
+        return report.withRemedies(ownership.routes().shardNames().stream()
+                .filter(shard -> asked.contains(shard) && !isReachable(shard))
+                .map(ShardDirectory::remedyForUnreachable)
+                .toList());
+    }
+
+    private static String moveRemedy(String shard) {
+        return "'larchmq shard drain " + shard + " --move' moves any stored messages";
     }
 
     private List<PlacementRule> rulesNaming(String shard) {
@@ -307,6 +332,16 @@ public final class PlacementAdmin {
 
     private ChangePlanner planner() {
         return new ChangePlanner(ownership.routes(), ownership.nextVersion());
+    }
+
+    /** A running move takes precedence over the planner's refusals, whose remedies do not work during it. */
+    private List<PlacementRule> planChange(Function<ChangePlanner, List<PlacementRule>> change) {
+        try {
+            return change.apply(intended());
+        } catch (ProtocolException e) {
+            moves.requireNone();
+            throw e;
+        }
     }
 
     private ChangePlanner intended() {
@@ -411,8 +446,9 @@ public final class PlacementAdmin {
             ShardQuery query = new ShardQuery(ShardQuery.Kind.MOVE_CHECK, order.pattern(), order.reversed());
             ShardReport report = checks.get(query);
             if (report == null) {
-                ask(MoveForecast.shardsToAsk(order, ownership.routes()), query, answer -> {
-                    checks.put(query, answer);
+                List<String> asked = MoveForecast.shardsToAsk(order, ownership.routes());
+                ask(asked, query, answer -> {
+                    checks.put(query, withOutageRemedies(asked, answer));
                     plan();
                 });
                 return;
@@ -451,7 +487,7 @@ public final class PlacementAdmin {
                 if (report.isComplete() && !report.isClear()) {
                     outcome = "without slots, but not empty";
                     details.addAll(report.obstacles());
-                    details.add("'larchmq shard drain " + drained + " --move' moves the stored messages");
+                    details.add(moveRemedy(drained));
                 }
                 finish();
             });

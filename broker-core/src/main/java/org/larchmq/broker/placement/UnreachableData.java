@@ -35,13 +35,20 @@ public final class UnreachableData {
         List<String> found = new ArrayList<>();
         leftovers
                 .contentsByDestination(elsewhere)
-                .forEach((destination, contents) -> found.add(contents
-                        + ", but is placed elsewhere: to deliver them, run: larchmq placement set "
-                        + (destination.isPattern() ? "MATCHING_TOPIC" : "'" + destination.name() + "'") + " --shards "
-                        + ownership.self()));
+                .forEach((destination, contents) ->
+                        found.add(contents + ", but is placed elsewhere: to deliver them, " + remedyFor(destination)));
         for (Subscription local : rooms.topology().subscriptions().durable())
             problemOf(local).ifPresent(found::add);
         return ShardReport.ofObstacles(found).obstacles();
+    }
+
+    private String remedyFor(Destination destination) {
+        if (ownership.move() != null) return "check again when the running move has ended (see 'larchmq move show')";
+        if (ownership.routes().ruleFor(destination.name()).isChanging())
+            return "check again when the change of its rule has ended (see 'larchmq placement list')";
+        return "run: larchmq placement set "
+                + (destination.isPattern() ? "MATCHING_TOPIC" : "'" + destination.name() + "'") + " --shards "
+                + ownership.self();
     }
 
     private Optional<String> problemOf(Subscription local) {

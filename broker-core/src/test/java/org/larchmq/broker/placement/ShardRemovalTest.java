@@ -3,9 +3,13 @@ package org.larchmq.broker.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.larchmq.message.DestinationKind.QUEUE;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DestinationKind;
@@ -55,5 +59,60 @@ class ShardRemovalTest extends ShardScenario {
 
         requester.disconnect();
         assertThat(admin(admin -> admin.removeShard("c", false)).isDone()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unreachableDataIsGivenNoCommandThatARunningChangeWouldRefuse(boolean moves) {
+        place("q", "b");
+        store("b", QUEUE, "q", new Draft());
+        var backup = shards.backUp("b");
+        drain("b", "q");
+        place("q", "main");
+        admin(admin -> admin.prune("q", false));
+        shards.restore("b", backup);
+        shards.replace("b", false);
+        shards.crash("c");
+        if (moves) admin(admin -> admin.set("other", List.of("c"), null, false, OptionalInt.of(0), false));
+        else place("q", "c");
+        shards.advance(1_000);
+        var ofB = shards.broker("b").shard.administrator();
+        assertThat(ofB.unreachableData())
+                .singleElement()
+                .asString()
+                .contains("check again")
+                .doesNotContain("placement set");
+
+        shards.start("c");
+        shards.advance(10_000);
+        new SimulatedOperator(shards, new ArrayList<>())
+                .follow(ofB.unreachableData().get(0));
+
+        assertThat(consume("b", "q").deliveries).hasSize(1);
+    }
+
+    @Test
+    void bothOwnersOfARuleThatIsBeingUnsetAreRemoved() {
+        place("s.>", "c");
+        place("s.a", "b");
+        shards.crash("b");
+        shards.crash("c");
+        admin(admin -> admin.unset("s.a", false, false));
+        admin(admin -> admin.removeShard("b", true, false));
+
+        new SimulatedOperator(shards, new ArrayList<>()).pursue("shard remove c --force");
+
+        assertThat(shards.routes().shardNames()).containsExactly("main");
+    }
+
+    @Test
+    void aDrainPassesOverAnUnreachableSuccessor() {
+        place(">", "b");
+        place("q", "c");
+        shards.crash("b");
+
+        admin(admin -> admin.drain("c", false, false));
+
+        assertThat(shards.routes().route("q").finalOwners()).containsExactly("main");
     }
 }
