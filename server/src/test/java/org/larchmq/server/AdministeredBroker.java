@@ -87,7 +87,7 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
         settings = read.get().brokerSettings(data, security);
         protocolPorts = read.get().protocolPorts();
         administration = new Administration(settings, read.get(), read, owner);
-        administration.serve(protocolPorts);
+        if (!protocolPorts.isEmpty()) administration.serve(protocolPorts); // release 0.3 lacks the method
     }
 
     /** Starts the only voter of a new cluster, so that no other broker can be elected. */
@@ -101,6 +101,14 @@ public final class AdministeredBroker implements TestedBroker, AutoCloseable {
                 new AdministeredBroker(data, new ClusterSettings("test", seeds.isEmpty(), seeds, 0, 3, 8), List.of());
         voter.launcher = launcher;
         return voter.start();
+    }
+
+    /** Prepares any member of a cluster, but does not start it yet. */
+    public static AdministeredBroker prepareMember(
+            Path data, ClusterSettings cluster, Launcher launcher, String... sets) {
+        var member = new AdministeredBroker(data, cluster, List.of(sets));
+        member.launcher = launcher;
+        return member;
     }
 
     /** Starts a broker that follows this one and never votes. */

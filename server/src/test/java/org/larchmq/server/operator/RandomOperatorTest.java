@@ -1,0 +1,32 @@
+package org.larchmq.server.operator;
+
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Random operator commands and failures, on real brokers with the real command line and client. A seed fixes the choices, but not
+ * the timing. It needs a range of free ports, so only {@code .ci/soak.d/operator} runs it.
+ */
+@EnabledIfSystemProperty(named = "operator.port", matches = "\\d+")
+class RandomOperatorTest {
+    /** So many consecutive seeds can run in parallel. */
+    private static final int PORT_RANGES = 20;
+
+    static LongStream seeds() {
+        long first = Long.getLong("simulation.first", 1);
+        return LongStream.range(first, first + Long.getLong("simulation.seeds", 1));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void printedRemediesLeadBackToHealthAndNothingIsLost(long seed, @TempDir Path directory) throws Exception {
+        int firstPort = Integer.getInteger("operator.port") + Hosts.PORTS * Math.floorMod(seed, PORT_RANGES);
+        try (OperatorRun run = new OperatorRun(seed, directory, firstPort)) {
+            run.run();
+        }
+    }
+}
