@@ -37,16 +37,16 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
         }
     }
 
-    /** Empty with one shard. */
+    /** Empty with one shard, unless a removed one has left transactions in doubt. */
     static Optional<ShardHealth> read(Inspection broker) {
         List<ShardStatus> shards = Node.await(broker.shards());
-        if (shards.size() < 2) return Optional.empty();
-        return Optional.of(new ShardHealth(
-                broker.shardName(),
-                shards,
-                broker.administrator()
-                        .map(leader -> Node.await(
-                                leader.submit(shard -> CompletableFuture.completedFuture(pendingOn(shard)))))));
+        Optional<Pending> pending = broker.administrator()
+                .flatMap(leader -> Node.await(leader.submit(shard -> CompletableFuture.completedFuture(
+                        shards.size() > 1 || !shard.transactionsInDoubt().isEmpty()
+                                ? Optional.of(pendingOn(shard))
+                                : Optional.<Pending>empty()))));
+        if (shards.size() < 2 && pending.isEmpty()) return Optional.empty();
+        return Optional.of(new ShardHealth(broker.shardName(), shards, pending));
     }
 
     private static Pending pendingOn(Administrator shard) {
@@ -127,7 +127,8 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
                         !problems.isEmpty(),
                         false,
                         problems.isEmpty()
-                                ? "All " + shards.size() + " shards have a leader"
+                                ? (shards.size() == 1 ? "The only shard has" : "All " + shards.size() + " shards have")
+                                        + " a leader"
                                 : String.join("; ", problems),
                         "See 'larchmq shard list'"
                                 + (shared.isEmpty() ? "" : ", and give each shard its own cluster.advertiseToClients")),
@@ -137,6 +138,7 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
                         work.oldestInDoubtSeconds() > IN_DOUBT_WARNING_SECONDS,
                         false,
                         "In doubt: " + Words.count(work.inDoubt(), "cross-shard transaction"),
-                        "Start the coordinating shard; see 'larchmq transactions list'"));
+                        "Start the coordinating shard; see 'larchmq transactions list'. If it is lost for good, commit or"
+                                + " roll back each transaction by hand, and then forget it"));
     }
 }
