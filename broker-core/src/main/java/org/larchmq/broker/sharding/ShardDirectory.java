@@ -70,7 +70,8 @@ public final class ShardDirectory {
     /** What an operator can do about a shard other than main that has no reachable leader. */
     public static String remedyForUnreachable(String shard) {
         return "start shard '" + shard
-                + "', or if it is lost for good, abandon its messages with 'larchmq shard remove " + shard
+                + "', or if it is lost for good and has no backup, abandon its messages with 'larchmq shard remove "
+                + shard
                 + " --force'";
     }
 

@@ -107,7 +107,9 @@ public final class ShardOperations {
                                 .with(NAME, ABANDON),
                         (call, shard) -> shard.placement()
                                 .removeShard(call.get(NAME), call.get(ABANDON), call.isDryRun())
-                                .exceptionally(ShardOperations::refuseWithWholeList)),
+                                .exceptionally(failure -> refuseWithWholeList(
+                                        failure,
+                                        "resolve that, and repeat the command; see 'larchmq placement list'"))),
                 changing("shard replace", "Accept a restored or recovered shard in place of the lost one.")
                         .shards(ShardPlan.MAIN)
                         .by(ConsoleRole.ADMIN)
@@ -159,7 +161,10 @@ public final class ShardOperations {
                                 .with(PATTERN, Parameter.DRY_RUN),
                         (call, shard) -> shard.placement()
                                 .prune(call.get(PATTERN), call.isDryRun())
-                                .exceptionally(ShardOperations::refuseWithWholeList)),
+                                .exceptionally(
+                                        failure -> refuseWithWholeList(
+                                                failure,
+                                                "see 'larchmq placement list'; messages on a former owner must be consumed, deleted, or moved by repeating 'placement set' with --move"))),
                 reading("move show", "Show how far the move of messages between shards is, and what it is waiting for.")
                         .shards(ShardPlan.MAIN)
                         .answers(MoveView.class, call -> {
@@ -207,12 +212,10 @@ public final class ShardOperations {
     }
 
     /** The usual translation would take all but the first of the listed obstacles for the remedy. */
-    private static PlacementResult refuseWithWholeList(Throwable failure) {
+    private static PlacementResult refuseWithWholeList(Throwable failure, String remedy) {
         AdminException usual = AdminException.of(failure);
         if (!(failure instanceof ProtocolException) || usual.error() != AdminError.CONFLICT) throw usual;
-        throw AdminError.CONFLICT.because(
-                String.valueOf(failure.getMessage()),
-                "see 'larchmq placement list'; messages on a former owner must be consumed, deleted, or moved by repeating 'shard drain' or 'placement set' with --move");
+        throw AdminError.CONFLICT.because(String.valueOf(failure.getMessage()), remedy);
     }
 
     private static boolean concerns(Call call, PlacementRule rule) {

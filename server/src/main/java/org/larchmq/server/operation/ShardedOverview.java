@@ -8,9 +8,12 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Views;
+import org.larchmq.broker.sharding.ShardDirectory;
 import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.Routes;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Check;
@@ -82,9 +85,18 @@ final class ShardedOverview {
                             Check.Name.SHARDS,
                             Check.Status.CRITICAL,
                             "No answer from shard " + String.join(", ", answers.missing()),
-                            "Start its brokers; see 'larchmq shard list'"));
+                            "See 'larchmq shard list'; "
+                                    + answers.missing().stream()
+                                            .map(ShardedOverview::remedyForMissing)
+                                            .collect(Collectors.joining("; "))));
         }
         return worst.values();
+    }
+
+    private static String remedyForMissing(String shard) {
+        return shard.equals(Routes.MAIN)
+                ? "start shard 'main', or restore and replace it as docs/operate/backup.md describes"
+                : ShardDirectory.remedyForUnreachable(shard);
     }
 
     /** Adds what the first unfinished placement change waits for. */
