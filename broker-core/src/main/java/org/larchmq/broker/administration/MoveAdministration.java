@@ -16,6 +16,7 @@ import org.larchmq.broker.placement.PlacementResult;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.sharding.ClusterMetadata;
 import org.larchmq.broker.state.ShardMoves;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ProtocolException;
 
 /** Lets a long-running command find out afterwards that messages have left this shard, or that a move was stopped. */
@@ -45,12 +46,14 @@ public final class MoveAdministration {
     public MoveSource source() {
         MoveOrder order = ownership.move();
         ShardMoves moves = shard.state().moves();
-        boolean isSource = order != null
-                && (order.sources().contains(ownership.self())
-                        || order.reversed().stream()
-                                .anyMatch(rule -> rule.route().takers().contains(ownership.self())));
+        boolean isSource = order != null && order.takesFrom(ownership.self());
         return new MoveSource(
                 ownership.isSharded() && (isSource || !moves.outbox().isEmpty()), moves.batchId());
+    }
+
+    /** See {@link Ownership#isMoving}. */
+    public boolean isMoving(DestinationKind kind, String name) {
+        return ownership.isMoving(kind, name);
     }
 
     public Optional<Instant> lastStop() {

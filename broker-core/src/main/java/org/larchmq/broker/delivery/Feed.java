@@ -163,6 +163,11 @@ public final class Feed {
         return servedSelectors.isEmpty() || servedSelectors.contains(consumer.selectorText());
     }
 
+    /** Asks the consumers that can do so to return what they have only prefetched. */
+    public void recallPrefetched() {
+        for (Consumer consumer : consumers) if (consumer.mayHoldUnseen(dispatcher.monotonicMillis())) consumer.recall();
+    }
+
     public boolean hasParkedGroups() {
         return keyed.order().hasParked();
     }

@@ -10,7 +10,7 @@ import org.larchmq.routing.Routes;
 
 /**
  * The operator's order to move stored messages to their owners. A cluster has at most one. Layout: id 8, pattern name, drained
- * name, sources, changes, rate 4, reversed rules.
+ * name, sources, changes, rate 4, reversed rules, repeated rules.
  *
  * @param id the metadata version that started it
  * @param drained the shard that is being drained, or empty
@@ -18,7 +18,8 @@ import org.larchmq.routing.Routes;
  * @param changes the patterns of the rules whose ordered messages move before their switch
  * @param rate messages per second and source; 0 for no limit
  * @param reversed changes that had switched without their messages. This order takes their slots and newer messages back to the
- *     old owners, and the next one repeats them with all messages.
+ *     old owners.
+ * @param repeated those among them that the next order repeats with all messages
  */
 @NullMarked
 public record MoveOrder(
@@ -28,9 +29,10 @@ public record MoveOrder(
         List<String> sources,
         List<String> changes,
         int rate,
-        List<PlacementRule> reversed) {
+        List<PlacementRule> reversed,
+        List<PlacementRule> repeated) {
     public MoveOrder withRate(int newRate) {
-        return new MoveOrder(id, pattern, drained, sources, changes, newRate, reversed);
+        return new MoveOrder(id, pattern, drained, sources, changes, newRate, reversed, repeated);
     }
 
     /** The rules among {@link #changes} that are still changing. */
@@ -48,6 +50,12 @@ public record MoveOrder(
                 .toList();
     }
 
+    /** Whether messages may leave a shard. */
+    public boolean takesFrom(String shard) {
+        return sources.contains(shard)
+                || reversed.stream().anyMatch(rule -> rule.route().takers().contains(shard));
+    }
+
     public String subject() {
         return drained.isEmpty() ? "'" + pattern + "'" : "shard '" + drained + "'";
     }
@@ -56,6 +64,7 @@ public record MoveOrder(
         ListCodec.writeNames(out.putLong(id).putShortString(pattern).putShortString(drained), sources);
         ListCodec.writeNames(out, changes);
         ListCodec.write(out.putInt(rate), reversed, PlacementRule::encode);
+        ListCodec.write(out, repeated, PlacementRule::encode);
     }
 
     static MoveOrder decode(ByteReader in) {
@@ -66,6 +75,7 @@ public record MoveOrder(
                 ListCodec.readNames(in),
                 ListCodec.readNames(in),
                 in.getInt(),
+                ListCodec.read(in, PlacementRule::decode),
                 ListCodec.read(in, PlacementRule::decode));
     }
 }

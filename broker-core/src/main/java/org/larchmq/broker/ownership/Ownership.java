@@ -23,10 +23,12 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Wildcards;
 import org.larchmq.routing.MessageSlots;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
+import org.larchmq.routing.RulePatterns;
 import org.larchmq.routing.ShardRoute;
 
 /**
@@ -112,6 +114,17 @@ public final class Ownership {
         return order != null
                 && order.changes().contains(rule.pattern())
                 && !order.reversed().contains(rule);
+    }
+
+    /** Whether an operation that visits a destination's shards in turn could miss messages that are moving between them. */
+    public boolean isMoving(DestinationKind kind, String name) {
+        MoveOrder order = move();
+        return order != null
+                && (RulePatterns.covers(order.pattern(), name)
+                        || (kind.isTopic()
+                                ? Wildcards.isPattern(name)
+                                : routes.localQueues().contains(name)))
+                && routes.readers(kind, name).stream().anyMatch(order::takesFrom);
     }
 
     /** The routes that decide which partitions are held back. A change keeps its holds while a move reverses it. */

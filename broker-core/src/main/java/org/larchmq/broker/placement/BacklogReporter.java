@@ -49,6 +49,11 @@ final class BacklogReporter {
         sealed.forEach(this::backlogOf);
     }
 
+    /** The last batch of a stopped move is older than what stayed behind, so the next query takes new snapshots that include it. */
+    void includeLateBatch() {
+        backlogs.clear();
+    }
+
     private boolean isSealed(PlacementRule rule) {
         return (rule.phase() == Phase.SEALING || rule.phase() == Phase.RELEASING) && !ownership.movesMessages(rule);
     }
@@ -77,10 +82,13 @@ final class BacklogReporter {
                     .orElse(ShardReport.CLEAR));
     }
 
-    /** Names the destinations that may still get messages from before the seals of some rules. */
+    /** Says why old owners may still get messages from before the seals of some rules. */
     ShardReport undecided(List<PlacementRule> rules) {
+        if (!state.moves().outbox().isEmpty())
+            return ShardReport.ofObstacles(
+                    List.of("the last batch of a move waits for its shard; see 'larchmq shard list'"));
         return ShardReport.ofObstacles(rules.stream()
-                .flatMap(rule -> Stream.ofNullable(backlogs.get(Seal.of(rule))))
+                .map(this::backlogOf)
                 .flatMap(backlog -> backlog.undecided().stream())
                 .map(destination -> destination + " waits until " + DECIDED)
                 .toList());

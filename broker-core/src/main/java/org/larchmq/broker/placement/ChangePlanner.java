@@ -34,10 +34,21 @@ final class ChangePlanner {
 
     private final Routes routes;
     private final long version;
+    private final boolean movesMessages;
 
     ChangePlanner(Routes routes, long version) {
+        this(routes, version, false);
+    }
+
+    private ChangePlanner(Routes routes, long version, boolean movesMessages) {
         this.routes = routes;
         this.version = version;
+        this.movesMessages = movesMessages;
+    }
+
+    /** A move can also take the slots of a waiting change back to where its older messages are. */
+    ChangePlanner forMove() {
+        return new ChangePlanner(routes, version, true);
     }
 
     /** Returns no rule if the pattern has this placement already, or is changing to it. */
@@ -74,7 +85,7 @@ final class ChangePlanner {
         for (PlacementRule rule : ownedBy(shard))
             if (rule.awaitsSwitch()) changes.add(redirect(rule, tableWithout(rule, shard, successor)));
         // a redirected rule can no longer become unset, so it does not hold up the rule that encloses it
-        ChangePlanner redirected = new ChangePlanner(routes.with(changes), version);
+        ChangePlanner redirected = new ChangePlanner(routes.with(changes), version, movesMessages);
         for (PlacementRule rule : redirected.ownedBy(shard)) {
             Intent intent = live(rule.pattern()).isPresent() ? Intent.UPDATE : Intent.CREATE;
             changes.add(redirected.change(rule.pattern(), tableWithout(rule, shard, successor), intent));
@@ -156,7 +167,11 @@ final class ChangePlanner {
 
     private PlacementRule change(String pattern, SlotTable target, Intent intent) {
         PlacementRule base = routes.ruleFor(pattern);
-        requireStable(base);
+        boolean isReversal = movesMessages
+                && base.pattern().equals(pattern)
+                && base.phase() == Phase.RELEASING
+                && base.from().equals(target);
+        if (!isReversal) requireStable(base);
         for (PlacementRule inner : routes.rules()) {
             // such a rule may end as unset, which is only safe while the enclosing table is the one it expects
             boolean mayBecomeUnset =

@@ -2,8 +2,6 @@ package org.larchmq.broker.placement;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -58,7 +56,7 @@ final class MoveCoordinator {
     /** The routes that the operator has asked for. They differ from the current ones while a change is reversed. */
     Routes intendedRoutes() {
         MoveOrder order = ownership.move();
-        return order == null ? ownership.routes() : ownership.routes().with(order.reversed());
+        return order == null ? ownership.routes() : ownership.routes().with(order.repeated());
     }
 
     /** Plans a command with its new rules. Repeating the running command only changes the rate. */
@@ -89,10 +87,22 @@ final class MoveCoordinator {
                         .distinct()
                         .toList()
                 : List.of(drained);
-        List<PlacementRule> reversed =
-                changing.stream().filter(rule -> !rule.awaitsSwitch()).toList();
+        List<PlacementRule> reversed = changing.stream()
+                .flatMap(rule -> ownership.routes().rule(rule.pattern()).stream())
+                .filter(rule -> rule.phase() == PlacementRule.Phase.RELEASING)
+                .toList();
+        List<PlacementRule> repeated =
+                reversed.stream().filter(changing::contains).toList();
         return new Plan(
-                new MoveOrder(ownership.nextVersion(), pattern, drained, sources, patterns(changing), rate, reversed),
+                new MoveOrder(
+                        ownership.nextVersion(),
+                        pattern,
+                        drained,
+                        sources,
+                        patterns(changing),
+                        rate,
+                        reversed,
+                        repeated),
                 written);
     }
 
@@ -114,10 +124,10 @@ final class MoveCoordinator {
     /** Names what a move does besides moving, and what it cannot keep. */
     List<String> warnings(Plan plan) {
         List<String> warnings = new ArrayList<>();
-        for (PlacementRule rule : plan.order.reversed())
+        for (PlacementRule rule : plan.order.repeated())
             warnings.add("'" + rule.pattern() + "' has already switched, so its newer messages first return to "
                     + rule.from() + ", to keep their order");
-        Stream.concat(plan.order.changing(ownership.routes().with(plan.rules)).stream(), plan.order.reversed().stream())
+        Stream.concat(plan.order.changing(ownership.routes().with(plan.rules)).stream(), plan.order.repeated().stream())
                 .filter(rule ->
                         rule.to().by() == SlotTable.By.KEY && rule.to().shards().size() > 1)
                 .map(rule -> "'" + rule.pattern()
@@ -128,47 +138,49 @@ final class MoveCoordinator {
         return warnings;
     }
 
-    /** The future owners have messages by now, so they must stay readable even if their change is cancelled. */
+    /** Leaves all slots where they are. */
     void stop(MoveOrder order) {
-        Routes routes = ownership.routes();
-        Map<String, PlacementRule> rules = new TreeMap<>();
-        for (PlacementRule rule : order.changing(routes))
-            if (rule.awaitsSwitch())
-                rules.put(rule.pattern(), rule.withFormer(rule.former().after(rule.to(), rule.from())));
-        for (PlacementRule original : order.reversed())
-            rules.put(original.pattern(), reinstate(original, routes.ruleFor(original.pattern())));
-        changes.write(List.copyOf(rules.values()), ownership.update().removeMove());
+        changes.write(
+                order.changing(ownership.routes()).stream()
+                        .filter(PlacementRule::awaitsSwitch)
+                        .map(this::abandon)
+                        .toList(),
+                ownership.update().removeMove());
         LOG.info("The move of the messages of {} was stopped", order.subject());
     }
 
-    /** Continues a reversed change where it was, or starts it again if its slots have returned. */
-    private PlacementRule reinstate(PlacementRule original, PlacementRule now) {
+    /** The oldest messages have left, which is the last phase of a change in the opposite direction. */
+    private PlacementRule abandon(PlacementRule rule) {
+        if (!ownership.routes().shardNames().containsAll(rule.from().shards()))
+            return rule.withFormer(rule.former().after(rule.to(), rule.from())); // it has to finish
         long version = ownership.nextVersion();
-        String pattern = original.pattern();
-        if (now.awaitsSwitch())
-            return new PlacementRule(
-                    pattern,
-                    version,
-                    now.fence(),
-                    original.phase(),
-                    original.intent(),
-                    original.from(),
-                    original.to(),
-                    now.former());
+        return new PlacementRule(
+                rule.pattern(),
+                version,
+                version,
+                PlacementRule.Phase.RELEASING,
+                PlacementRule.Intent.UPDATE,
+                rule.to(),
+                rule.from(),
+                rule.former());
+    }
+
+    private PlacementRule repeat(PlacementRule original) {
         // the enclosing rule may have changed, so a cancellation must not unset this one
         var intent = original.intent() == PlacementRule.Intent.CREATE ? PlacementRule.Intent.UPDATE : original.intent();
-        return (now.isChanging() ? now.advance(version) : now).prepare(pattern, original.to(), intent, version);
+        return ownership
+                .routes()
+                .ruleFor(original.pattern())
+                .prepare(original.pattern(), original.to(), intent, ownership.nextVersion());
     }
 
     private void finish(MoveOrder order) {
-        if (order.reversed().isEmpty()) {
+        if (order.repeated().isEmpty()) {
             ownership.update().removeMove().write();
             LOG.info("The messages of {} have moved", order.subject());
             return;
         }
-        List<PlacementRule> rules = order.reversed().stream()
-                .map(original -> reinstate(original, ownership.routes().ruleFor(original.pattern())))
-                .toList();
+        List<PlacementRule> rules = order.repeated().stream().map(this::repeat).toList();
         var forward = new MoveOrder(
                 ownership.nextVersion(),
                 order.pattern(),
@@ -176,6 +188,7 @@ final class MoveCoordinator {
                 order.sources(),
                 patterns(rules),
                 order.rate(),
+                List.of(),
                 List.of());
         changes.write(rules, ownership.update().put(forward));
     }

@@ -13,7 +13,7 @@ import org.larchmq.broker.state.Subscription;
 
 /**
  * Stops an old owner's deliveries for a subscription whose oldest messages move, since the remaining ones are newer. The first
- * message moves only when its consumers have settled all that they hold. If they do not, deliveries resume for a while.
+ * message moves only when its consumers have settled or returned all that they hold. If they do not, deliveries resume for a while.
  */
 @NullMarked
 final class MoveHolds {
@@ -70,6 +70,7 @@ final class MoveHolds {
 
     private boolean holdUntilQuiet(Subscription subscription) {
         Feed feed = dispatcher.feed(subscription);
+        feed.recallPrefetched();
         long unacknowledged = feed.unacknowledged();
         long now = dispatcher.monotonicMillis();
         boolean readsByPosition = dispatcher.consumers(subscription) > feed.consumers();

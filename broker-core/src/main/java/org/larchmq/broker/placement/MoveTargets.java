@@ -74,7 +74,7 @@ final class MoveTargets {
         if (isBeforeSwitch())
             return awaitingSwitch.stream()
                     .anyMatch(pattern -> Partitions.givesSlots(self, routes, pattern, destination));
-        return order.reversed().isEmpty()
+        return order.repeated().isEmpty()
                 && order.sources().contains(self)
                 && (destination.isPattern()
                         || followsOrigin(routes, destination)

@@ -52,7 +52,13 @@ final class OwnerPreparation {
     /** Answers {@link ShardQuery.Kind#PREPARED}. */
     void prepare(ShardQuery query, Consumer<ShardReport> reply) {
         PlacementRule rule = ownership.routes().ruleFor(query.subject());
-        List<String> missing = reconciler.missing();
+        List<String> missing = new ArrayList<>(reconciler.missing());
+        if (ownership.move() == null) {
+            // the change must not end before its old owner counts that batch as backlog
+            rule.route().givers().stream()
+                    .filter(state.moves()::isSendingTo)
+                    .forEach(giver -> missing.add("the last batch of a move waits for shard '" + giver + "'"));
+        }
         if (!missing.isEmpty() || copied.contains(rule)) {
             reply.accept(ShardReport.ofObstacles(missing));
             return;

@@ -67,8 +67,14 @@ final class PartitionHolds {
     /** Returns the selectors whose consumers may read a held queue. One rule covers a queue, so one change holds it. */
     Set<String> releasedSelectors(Subscription queue, Set<String> selectors) {
         for (IncomingChange change : changes.values())
-            if (change.concerns(queue)) return change.selectorsOf(queue).among(selectors);
+            if (change.concerns(queue) && change.giversOf(queue).stream().noneMatch(this::hasLateBatchFor))
+                return change.selectorsOf(queue).among(selectors);
         return Set.of();
+    }
+
+    /** Until the last batch of a stopped move has arrived, its receiver cannot report it as backlog. */
+    private boolean hasLateBatchFor(String giver) {
+        return ownership.move() == null && core.state().moves().isSendingTo(giver);
     }
 
     int count() {
@@ -181,6 +187,10 @@ final class PartitionHolds {
         }
 
         void poll(String giver, long delayMillis) {
+            if (hasLateBatchFor(giver)) {
+                core.cycle().runLater(Retries.MAX_DELAY_MILLIS, () -> poll(giver, delayMillis));
+                return;
+            }
             queries.ask(List.of(giver), new ShardQuery(ShardQuery.Kind.BACKLOG, rule.pattern()), report -> {
                 if (!changes.containsKey(Seal.of(rule))) return;
                 if (report.isComplete()) update(giver, new HashSet<>(report.items()));

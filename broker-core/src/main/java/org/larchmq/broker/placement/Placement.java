@@ -62,7 +62,11 @@ public final class Placement {
         this.moves = new MoveCoordinator(core, sharding, ownership, queries, coordinator);
         this.admin = new PlacementAdmin(rooms, sharding, queries, coordinator, moves, publisher, holds);
         MoveReceiver receiver = new MoveReceiver(rooms);
-        sharding.calls().serve(ShardService.MOVES, (from, request, reply) -> reply.accept(receiver.receive(request)));
+        sharding.calls().serve(ShardService.MOVES, (from, request, reply) -> {
+            if (ownership.move() == null) backlogs.includeLateBatch();
+            reply.accept(receiver.receive(request));
+        });
+        rooms.seeks().refuseWhileMoving(ownership::isMoving);
         sharding.metadata().onApplied(this::resumeMove);
         ownership.onRoutesChanged(this::resumeMove);
         queries.serve(ShardQuery.Kind.MOVED, mover::answer);

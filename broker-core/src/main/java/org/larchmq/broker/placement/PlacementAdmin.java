@@ -120,7 +120,7 @@ public final class PlacementAdmin {
             OptionalInt moveRate,
             boolean dryRun) {
         return execute(dryRun, command -> {
-            List<PlacementRule> rules = planChange(planner -> planner.set(pattern, shards, by));
+            List<PlacementRule> rules = planChange(moveRate, planner -> planner.set(pattern, shards, by));
             command.describe(
                     "'" + pattern + "'",
                     "placed on "
@@ -142,7 +142,7 @@ public final class PlacementAdmin {
             String pattern, boolean force, OptionalInt moveRate, boolean dryRun) {
         return execute(dryRun, command -> {
             command.describe("The rule '" + pattern + "'", "removed");
-            command.start(pattern, planChange(planner -> planner.unset(pattern)), force, moveRate);
+            command.start(pattern, planChange(moveRate, planner -> planner.unset(pattern)), force, moveRate);
         });
     }
 
@@ -157,7 +157,10 @@ public final class PlacementAdmin {
             command.describe("Shard '" + shard + "'", "drained");
             command.drained = shard;
             command.start(
-                    RulePatterns.ALL, planChange(planner -> planner.drain(shard, this::isReachable)), force, moveRate);
+                    RulePatterns.ALL,
+                    planChange(moveRate, planner -> planner.drain(shard, this::isReachable)),
+                    force,
+                    moveRate);
         });
     }
 
@@ -174,7 +177,7 @@ public final class PlacementAdmin {
         return result;
     }
 
-    /** Leaves the remaining messages where they are. The changes of the rules go on without them. */
+    /** Leaves the slots and the remaining messages where they are. */
     public CompletableFuture<PlacementResult> stopMove(boolean dryRun) {
         return execute(dryRun, command -> {
             MoveOrder order = ownership.move();
@@ -182,8 +185,9 @@ public final class PlacementAdmin {
             command.describe("The move of " + order.subject(), "stopped");
             order.changing(ownership.routes()).stream()
                     .filter(PlacementRule::awaitsSwitch)
-                    .forEach(rule -> command.details.add(
-                            "'" + rule.pattern() + "': the messages that stay may overtake those that have moved"));
+                    .forEach(rule -> command.details.add("'" + rule.pattern() + "' stays on " + rule.from()
+                            + ", and its messages there are delivered after"
+                            + " those that have moved; repeat the command of the move to resume it"));
             if (!dryRun) moves.stop(order);
             command.finish();
         });
@@ -335,9 +339,9 @@ public final class PlacementAdmin {
     }
 
     /** A running move takes precedence over the planner's refusals, whose remedies do not work during it. */
-    private List<PlacementRule> planChange(Function<ChangePlanner, List<PlacementRule>> change) {
+    private List<PlacementRule> planChange(OptionalInt moveRate, Function<ChangePlanner, List<PlacementRule>> change) {
         try {
-            return change.apply(intended());
+            return change.apply(moveRate.isPresent() ? intended().forMove() : intended());
         } catch (ProtocolException e) {
             moves.requireNone();
             throw e;
@@ -456,7 +460,7 @@ public final class PlacementAdmin {
             report.requireClear(
                     ErrorCode.ILLEGAL_STATE, "the messages cannot move now; try again later, or without --move");
             Routes next = ownership.routes().with(plan.rules());
-            ShardReport losses = ShardReport.ofObstacles(Stream.of(next, next.with(order.reversed()))
+            ShardReport losses = ShardReport.ofObstacles(Stream.of(next, next.with(order.repeated()))
                     .flatMap(routes -> MoveForecast.losses(report.items(), routes).stream())
                     .distinct()
                     .toList());

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class SeekHandler {
     private final OwedWork owed;
     private final Finder finder;
     private final Function<Subscription, List<BrokerSession>> consumingSessions;
+    private BiPredicate<DestinationKind, String> isMoving = (kind, name) -> false;
     private int running;
 
     /** @param consumingSessions finds the sessions that consume a subscription or hold its messages */
@@ -77,6 +79,11 @@ public final class SeekHandler {
         this.owed = owed;
         this.finder = finder;
         this.consumingSessions = consumingSessions;
+    }
+
+    /** Sets the test for destinations whose messages are moving between shards. */
+    public void refuseWhileMoving(BiPredicate<DestinationKind, String> test) {
+        isMoving = test;
     }
 
     /** Seeks for an authorized administrator. Completes once committed, or fails with a {@link ProtocolException}. */
@@ -116,6 +123,13 @@ public final class SeekHandler {
             DestinationKind kind = source.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE;
             if (client != null) guard.requireCovering(client, Permission.MANAGE, kind, source.name());
             shard.journal().require(FeatureLevel.V2, "seek");
+            if (isMoving.test(kind, source.name())) {
+                throw new ProtocolException(
+                        ErrorCode.ILLEGAL_STATE,
+                        "the messages of " + source.address()
+                                + " are moving between shards, so a seek could miss some; repeat it when"
+                                + " 'larchmq move show' reports no move");
+            }
             if (running == MAX_RUNNING) {
                 throw new ProtocolException(
                         ErrorCode.LIMIT_REACHED, MAX_RUNNING + " seeks are already running; try again later");

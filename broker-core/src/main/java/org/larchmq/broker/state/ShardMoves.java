@@ -223,4 +223,8 @@ public final class ShardMoves implements StatePart {
         expected = in.getList(MessageArriving::decode).stream().findFirst().orElse(null);
         for (int left = in.getInt(); left > 0; left--) mergedUpTo.put(in.getInt(), in.getLong());
     }
+
+    public boolean isSendingTo(String shard) {
+        return outbox().stream().anyMatch(parcel -> parcel.shard().equals(shard));
+    }
 }

@@ -185,6 +185,8 @@ class MoveScenariosTest extends ShardScenario {
         SimulatedClient consumer = consume("c", "m.q");
         startDrain(0);
         shards.advance(1_000);
+        consumer.answerRecall(1, 0, 0);
+        consumer.session.credit(1, 10, Integer.MAX_VALUE);
         fill(QUEUE, "m.q", 1, new Draft());
         shards.advance(12_000);
         assertThat(progress()).contains("m.q", "close its consumers");
@@ -261,12 +263,66 @@ class MoveScenariosTest extends ShardScenario {
         assertThat(state("main").find(false, "m.q").unsettledMessages()).isBetween(15L, 25L);
         assertRefused(admin -> admin.cancel("m.>", false), "larchmq move stop");
 
-        open(connectSilent("c"), QUEUE, "m.q"); // keeps the change from its seal
-        assertThat(admin(admin -> admin.stopMove(false)).toString()).contains("may overtake");
-        admin(admin -> admin.cancel("m.>", false));
-        assertThat(shards.routes().readers(QUEUE, "m.q")).containsExactly("main", "c");
-        assertThat(Stream.of("main", "c").flatMap(shard -> numbers(consume(shard, "m.q")).stream()))
-                .isEqualTo(range(1, 40));
+        assertThat(admin(admin -> admin.stopMove(false)).toString()).contains("stays on c");
+        fill(QUEUE, "m.q", 1, new Draft());
+
+        SimulatedClient newer = consume("c", "m.q");
+        SimulatedClient older = consume("main", "m.q");
+        assertThat(numbers(newer)).isEmpty();
+        ask(then -> older.acknowledge(true, then, new long[] {1, 1, older.deliveries.size()}));
+        shards.advance(1_000);
+        assertThat(Stream.of(older, newer).flatMap(each -> numbers(each).stream()))
+                .isEqualTo(range(1, 41));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"main", "c"})
+    void stoppedMoveIsResumedOrUndoneInOrder(String owner) {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 40, new Draft());
+        startDrain(10);
+        shards.advance(2_000);
+        admin(admin -> admin.stopMove(false));
+        fill(QUEUE, "m.q", 1, new Draft());
+        if (owner.equals("main")) startDrain(0);
+        else admin(admin -> admin.set("m.>", List.of("c"), null, false, OptionalInt.of(0), false));
+        shards.advance(10_000);
+        assertThat(numbers(consume(owner, "m.q"))).isEqualTo(range(1, 41));
+    }
+
+    @Test
+    void batchThatArrivesAfterAStopIsNotOvertaken() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 5, new Draft());
+        shards.broker("b").holdFlushes();
+        admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(10), false));
+        shards.advance(1_000);
+        shards.crash("b");
+        admin(admin -> admin.stopMove(false));
+        SimulatedClient newer = consume("c", "m.q");
+        shards.network.cut("c", "b");
+        shards.start("b");
+        shards.advance(5_000);
+        shards.network.heal();
+        shards.advance(60_000);
+        assertThat(numbers(newer)).isEmpty();
+        drain("b", "m.q");
+        assertThat(numbers(newer)).isEqualTo(range(2, 5));
+    }
+
+    @Test
+    void prefetchedMessagesAreRecalled() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 3, new Draft());
+        SimulatedClient idle = consume("c", "m.q");
+        startDrain(0);
+        shards.advance(1_000);
+        assertThat(idle.events).contains("recall 1");
+        idle.answerRecall(1, 1, 3);
+        finishAndRemove();
+        assertThat(consume("main", "m.q").deliveries)
+                .extracting(Delivery::count)
+                .containsExactly(1, 1, 1);
     }
 
     @Test
@@ -280,7 +336,6 @@ class MoveScenariosTest extends ShardScenario {
         assertThat(state("c").moves().outbox()).hasSize(1);
 
         admin(admin -> admin.stopMove(false));
-        admin(admin -> admin.cancel("m.>", false));
         admin(admin -> admin.removeShard("b", true, false));
         shards.advance(60_000);
         assertThat(numbers(consume("c", "m.q"))).isEqualTo(range(1, 5));

@@ -30,6 +30,9 @@ public final class PartitionConsumer extends RoutedClient {
             link.client.onDelivery = delivery -> {
                 if (delivery.consumerId() == id) inbox.add(delivery);
             };
+            link.client.onRecall = consumerId -> {
+                if (consumerId == id) returnPrefetched();
+            };
             int request = link.client.request(reply -> {
                 if (!succeeded(reply.code(), ErrorCode.STALE_ROUTE, ErrorCode.SUBSCRIPTION_UNKNOWN))
                     partitions.remove(shard, this);
@@ -42,6 +45,16 @@ public final class PartitionConsumer extends RoutedClient {
                             terms,
                             ConsumerRequest.Handling.ACKNOWLEDGED,
                             new ConsumerRequest.Credit(8, Integer.MAX_VALUE))));
+        }
+
+        private void returnPrefetched() {
+            int count = inbox.size();
+            long first = count == 0 ? 0 : inbox.element().sequence();
+            inbox.clear();
+            link.post(() -> {
+                link.client.answerRecall(id, first, count);
+                link.client.session.credit(id, 8, Integer.MAX_VALUE);
+            });
         }
 
         void process() {

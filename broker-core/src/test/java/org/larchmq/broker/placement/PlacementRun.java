@@ -63,7 +63,7 @@ public final class PlacementRun {
         });
     }
 
-    /** Like {@link #checkMoves}, with moves that take over waiting changes. */
+    /** Like {@link #checkMoves}, with moves that take over waiting changes, and are stopped and resumed. */
     static int checkReversals(long firstSeed, long seeds) {
         return checkLoad(firstSeed, seeds, run -> {
             run.movesMessages = true;
@@ -202,8 +202,12 @@ public final class PlacementRun {
         OptionalInt rate = movesMessages && !shards.oneIn(4)
                 ? OptionalInt.of(shards.pick(List.of(0, 0, 500)))
                 : OptionalInt.empty();
+        if (movesLate && shards.oneIn(5)) return admin.stopMove(false);
         for (PlacementRule rule : shards.routes().rules()) {
             if (!movesLate || rule.phase() != PlacementRule.Phase.RELEASING) continue;
+            if (shards.oneIn(3))
+                return admin.set(
+                        rule.pattern(), rule.from().shards(), rule.from().by(), false, rate, false);
             // repeats a waiting change with a move, which has to reverse it
             return rule.intent() == PlacementRule.Intent.REMOVE
                     ? admin.unset(rule.pattern(), false, rate, false)

@@ -80,6 +80,7 @@ public final class SimulatedClient implements SessionOutput {
     private final Map<Long, Consumer<ErrorCode>> sends = new HashMap<>();
     public final List<Delivery> deliveries = new ArrayList<>();
     public Consumer<Delivery> onDelivery = deliveries::add;
+    public Consumer<Integer> onRecall = consumerId -> {};
     /** Runs while the broker hands out a message to this client. */
     public Runnable whileGiven = () -> {};
 
@@ -730,6 +731,7 @@ public final class SimulatedClient implements SessionOutput {
     @Override
     public void recall(int consumerId) {
         collect(() -> events.add("recall " + consumerId));
+        collect(() -> onRecall.accept(consumerId));
     }
 
     @Override

@@ -53,22 +53,30 @@ record ShardCall(Call call, Routes routes) {
         return call.services().node().inspection().orElseThrow();
     }
 
-    /** The shards of the destination that the call names, or all. Those with a message group's older messages come first. */
-    List<String> holders() {
+    /** The destination that the call names. */
+    Optional<Address> destination() {
         for (Parameter<?> parameter : call.operation().parameters()) {
             if (!Set.of("queue", "destination").contains(parameter.name())) continue;
             Object value = call.get(parameter);
-            if ((value instanceof Optional<?> optional ? optional.orElse(null) : value) instanceof Address address) {
-                PlacementRule rule = routes.ruleFor(address.name());
-                return routes.readers(address.kind(), address.name()).stream()
-                        .sorted(Comparator.comparing((String shard) ->
-                                        routes.route(address.name()).owners().contains(shard))
-                                .thenComparing(shard ->
-                                        rule.to().slotsOf(shard) > rule.from().slotsOf(shard)))
-                        .toList();
-            }
+            if ((value instanceof Optional<?> optional ? optional.orElse(null) : value) instanceof Address address)
+                return Optional.of(address);
         }
-        return routes.shardNames();
+        return Optional.empty();
+    }
+
+    private List<String> holdersOf(Address address) {
+        PlacementRule rule = routes.ruleFor(address.name());
+        return routes.readers(address.kind(), address.name()).stream()
+                .sorted(Comparator.comparing((String shard) ->
+                                routes.route(address.name()).owners().contains(shard))
+                        .thenComparing(
+                                shard -> rule.to().slotsOf(shard) > rule.from().slotsOf(shard)))
+                .toList();
+    }
+
+    /** The shards of the destination that the call names, or all. Those with a message group's older messages come first. */
+    List<String> holders() {
+        return destination().map(this::holdersOf).orElseGet(routes::shardNames);
     }
 
     /** @throws AdminException if the shard refuses or is unreachable */

@@ -189,7 +189,7 @@ public final class ShardOperations {
                 onMain(
                         destroying(
                                 "move stop",
-                                "Stop moving messages between shards, which can reorder partly moved groups."),
+                                "Stop moving messages between shards, and leave the slots where they are."),
                         (call, shard) -> shard.moves().stop(call.isDryRun())));
     }
 

@@ -29,6 +29,7 @@ final class ShardedChanges {
         Call call = shards.call();
         Collection<String> holders = shards.holders();
         if (holders.size() > 1 && call.operation().effect() == Operation.Effect.DESTROYS) {
+            shards.destination().ifPresent(address -> requireNotMoving(call, address));
             ShardAnswers dryRun = shards.ask(holders, shard -> Map.of(Parameter.DRY_RUN.name(), true))
                     .requireAll();
             Map<String, Object> expected = combine(dryRun);
@@ -46,6 +47,13 @@ final class ShardedChanges {
                                     + e.problem().message(),
                             e.problem().remedy() + "; repeat it with --shard for the rest");
         }
+    }
+
+    private static void requireNotMoving(Call call, Address address) {
+        if (!call.read(shard -> shard.moves().isMoving(address.kind(), address.name()))) return;
+        throw AdminError.CONFLICT.because(
+                "the messages of " + address + " are moving between shards, so the command could miss some",
+                "repeat it when 'larchmq move show' reports no move, or use --shard for what one shard has now");
     }
 
     /** Runs a call on one shard, where the partition of a target queue may not exist yet. */

@@ -326,6 +326,8 @@ class ShardedAnswersTest {
             assertThat(run(ExitCodes.CONFLICT, "sql", "SELECT COUNT(*) FROM messages")
                             .err())
                     .contains("moving from shard main");
+            for (String change : List.of("destination purge moving --yes", "seek moving --to beginning --yes"))
+                assertThat(run(ExitCodes.CONFLICT, change).err()).contains("are moving between shards");
             assertThat(export("far")).hasSize(5);
             b.call("move stop");
             assertThat(waiting).succeedsWithin(PATIENCE).asString().contains("'larchmq move stop' ended the move");
