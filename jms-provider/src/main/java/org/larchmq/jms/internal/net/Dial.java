@@ -118,6 +118,8 @@ final class Dial {
 
     private Connected connect(InetAddress address, int millis) throws IOException, JMSException {
         Socket socket = encryption == null ? new Socket() : Encryption.newSocket();
+        // This creates the descriptor. On JDK 17, a close that races with its creation would leave it open.
+        socket.setTcpNoDelay(true);
         dialing.accept(socket);
         // A timeout of the socket's own would make every later read three system calls instead of one.
         AtomicBoolean decided = new AtomicBoolean(); // in time, or too late
@@ -126,7 +128,6 @@ final class Dial {
         });
         boolean connected = false;
         try {
-            socket.setTcpNoDelay(true);
             socket.connect(new InetSocketAddress(address, port));
             Socket streams = encryption == null ? socket : encryption.encrypt(socket);
             OutputStream out = streams.getOutputStream();
