@@ -206,6 +206,12 @@ public final class Feed {
         return dispatcher.runOnce(this);
     }
 
+    /** Runs one turn at once. */
+    public void dispatchNow() {
+        inOrder.mayHaveWorkAnywhere();
+        dispatcher.runOnce(this);
+    }
+
     /** The answer to a recall; the messages were given back already. */
     public void recallAnswered(Consumer consumer, boolean hadSome) {
         recalls.answered(consumer, hadSome);

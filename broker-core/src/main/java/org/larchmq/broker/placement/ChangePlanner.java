@@ -233,6 +233,9 @@ final class ChangePlanner {
         boolean canEnd = !rule.awaitsSwitch() || hasAllOldOwners(rule);
         throw refusal("the placement of '" + rule.pattern()
                 + "' is still changing; 'larchmq placement show' says what it waits for"
+                + (!rule.awaitsSwitch() && hasAllOldOwners(rule)
+                        ? ", repeating its command with --move completes it in order"
+                        : "")
                 + (canEnd ? ", and this ends it: " + commandToEnd(rule) : ""));
     }
 

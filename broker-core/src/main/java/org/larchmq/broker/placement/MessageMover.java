@@ -158,6 +158,7 @@ final class MessageMover {
             Optional<Answer.Refused> refusal = Retries.attempt(() -> {
                 current.fill(batch);
                 batch.write();
+                current.serveStayingGroups();
             });
             if (refusal.isPresent()) {
                 obstacles = List.of(refusal.get().why());
@@ -191,11 +192,11 @@ final class MessageMover {
                                             ? 0
                                             : each.retention().messages()))
                     .sum();
-            List<String> lines = new ArrayList<>(
-                    List.of(moved + " messages have moved, and their destinations have about " + left + " here"));
+            List<String> lines = new ArrayList<>();
             sender.obstacle().ifPresent(lines::add);
             lines.addAll(obstacles);
             undecided.forEach(destination -> lines.add(destination + " waits until " + BacklogReporter.DECIDED));
+            lines.add(moved + " messages have moved, and their destinations have about " + left + " here");
             return ShardReport.ofObstacles(lines);
         }
     }

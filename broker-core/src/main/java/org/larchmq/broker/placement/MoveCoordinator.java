@@ -1,6 +1,7 @@
 package org.larchmq.broker.placement;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -134,6 +135,12 @@ final class MoveCoordinator {
                         + "': a session's new messages without a JMSXGroupID can overtake its stored ones")
                 .distinct()
                 .forEach(warnings::add);
+        plan.rules.stream()
+                .flatMap(rule -> rule.route().takers().stream())
+                .distinct()
+                .filter(shard -> !shard.equals(ownership.self())
+                        && sharding.directory().leader(shard).isEmpty())
+                .forEach(shard -> warnings.add("shard '" + shard + "' is unreachable, and the move waits for it"));
         warnings.add("moved messages get new RocketMQ offsets, so broadcasting and pull consumers read them again");
         return warnings;
     }
@@ -174,12 +181,30 @@ final class MoveCoordinator {
                 .prepare(original.pattern(), original.to(), intent, ownership.nextVersion());
     }
 
-    private void finish(MoveOrder order) {
-        if (order.repeated().isEmpty()) {
-            ownership.update().removeMove().write();
-            LOG.info("The messages of {} have moved", order.subject());
-            return;
-        }
+    /** Prunes the sources if they are empty, so that browsing and administration no longer depend on them. */
+    private void finish(MoveOrder order, Runnable then) {
+        List<PlacementRule> pruned = withoutSources(order);
+        queries.ask(order.sources(), new ShardQuery(ShardQuery.Kind.LEFTOVERS, "", pruned), report -> {
+            List<PlacementRule> rules = report.isClear() && pruned.equals(withoutSources(order)) ? pruned : List.of();
+            if (order.equals(ownership.move())
+                    && Retries.attempt(() ->
+                                    changes.write(rules, ownership.update().removeMove()))
+                            .isEmpty()) LOG.info("The messages of {} have moved", order.subject());
+            then.run();
+        });
+    }
+
+    private List<PlacementRule> withoutSources(MoveOrder order) {
+        Routes routes = ownership.routes();
+        return routes.rules().stream()
+                .filter(rule -> RulePatterns.covers(order.pattern(), rule.pattern())
+                        && !routes.ruleFor(rule.pattern()).isChanging()
+                        && !Collections.disjoint(rule.former().shards(), order.sources()))
+                .map(rule -> rule.withFormer(rule.former().without(order.sources())))
+                .toList();
+    }
+
+    private void startRepetition(MoveOrder order) {
         List<PlacementRule> rules = order.repeated().stream().map(this::repeat).toList();
         var forward = new MoveOrder(
                 ownership.nextVersion(),
@@ -218,8 +243,14 @@ final class MoveCoordinator {
             return;
         }
         check(order, report -> {
-            if (report.isClear() && order.equals(ownership.move())) Retries.attempt(() -> finish(order));
-            core.cycle().runLater(Retries.MAX_DELAY_MILLIS, this::poll);
+            Runnable again = () -> core.cycle().runLater(Retries.MAX_DELAY_MILLIS, this::poll);
+            boolean isDone = report.isClear() && order.equals(ownership.move());
+            if (isDone && order.repeated().isEmpty()) {
+                finish(order, again);
+                return;
+            }
+            if (isDone) Retries.attempt(() -> startRepetition(order));
+            again.run();
         });
     }
 }

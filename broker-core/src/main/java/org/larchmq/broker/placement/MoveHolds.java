@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.ShardMoves;
 import org.larchmq.broker.state.Subscription;
@@ -31,6 +32,7 @@ final class MoveHolds {
     private final Map<Subscription, Progress> tentative = new HashMap<>();
     private final Map<Subscription, Long> resumedUntilMillis = new HashMap<>();
     private @Nullable MoveTargets targets;
+    private boolean isServing;
 
     MoveHolds(ShardMoves moves, Dispatcher dispatcher) {
         this.moves = moves;
@@ -49,8 +51,21 @@ final class MoveHolds {
 
     boolean isHeld(Subscription subscription) {
         return targets != null
+                && !isServing
                 && (hasMoved(subscription) || tentative.containsKey(subscription))
                 && targets.movesBacklog(subscription.destination());
+    }
+
+    /** Gives the held consumers of a destination one turn. Call it only while all of its visible messages stay on this shard. */
+    void serve(Destination destination) {
+        isServing = true;
+        try {
+            for (Subscription each : List.copyOf(destination.subscriptions()))
+                if (hasMoved(each) && dispatcher.consumers(each) > 0)
+                    dispatcher.feed(each).dispatchNow();
+        } finally {
+            isServing = false;
+        }
     }
 
     private boolean hasMoved(Subscription subscription) {
@@ -61,7 +76,9 @@ final class MoveHolds {
     @Nullable
     Subscription hold(List<Subscription> subscriptions) {
         for (Subscription each : subscriptions) {
-            if (resumedUntilMillis.containsKey(each) && dispatcher.feed(each).unacknowledged() > 0) return each;
+            if (!hasMoved(each)
+                    && resumedUntilMillis.containsKey(each)
+                    && dispatcher.feed(each).unacknowledged() > 0) return each;
         }
         Subscription busy = null;
         for (Subscription each : subscriptions) if (!hasMoved(each) && !holdUntilQuiet(each)) busy = each;

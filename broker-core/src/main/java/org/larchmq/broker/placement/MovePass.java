@@ -75,6 +75,7 @@ final class MovePass {
     private final Deque<Predicate<MoveBatch>> tasks = new ArrayDeque<>();
 
     private final Set<String> obstacles = new LinkedHashSet<>();
+    private final Set<Destination> scanned = new LinkedHashSet<>();
     private final Row row = new Row();
     private Schedule.DelayedPlace lastDelayed = Schedule.DelayedPlace.atTime(Long.MIN_VALUE);
     private long bytesLeft;
@@ -131,6 +132,20 @@ final class MovePass {
         }
         messages += batch.messages();
         bookmarks.holdsConsumers |= isFinished() && !wasLong();
+    }
+
+    /** Delivers the groups that stay, where the move has caught up. Call it in the task that has written the batch. */
+    void serveStayingGroups() {
+        for (Destination each : scanned)
+            if (!each.isGone() && each.lanes().stream().allMatch(this::isScanned)) holds.serve(each);
+        scanned.clear();
+    }
+
+    private boolean isScanned(Lane lane) {
+        Rows next = bookmarks.lanes.get(lane);
+        return next != null
+                && next.logged >= lane.visibleEnd()
+                && next.inMemory >= lane.inMemory().endOffset();
     }
 
     private boolean hasRoom(MoveBatch batch) {
@@ -241,8 +256,9 @@ final class MovePass {
     private final class LaneScan {
         private final Lane lane;
         private final Rows next;
-        private final long loggedEnd;
-        private final long inMemoryEnd;
+        private long loggedEnd;
+        private long inMemoryEnd;
+        private boolean isExtended;
         private int fullBatches;
 
         LaneScan(Lane lane) {
@@ -269,7 +285,7 @@ final class MovePass {
                     next.inMemory < inMemoryEnd ? lane.inMemory().get(next.inMemory) : null;
             if (next.logged < loggedEnd && (inMemory == null || next.logged < inMemory.loggedBefore()))
                 return stepLogged(batch);
-            if (inMemory == null) return true;
+            if (inMemory == null) return !targets.isBeforeSwitch() || !extend();
             var message = LoadedMessage.of(
                     inMemory,
                     dispatcher.forwarder(),
@@ -278,6 +294,17 @@ final class MovePass {
             if (!move(message, next.inMemory, batch) && targets.isBeforeSwitch()) return true;
             next.inMemory++;
             return false;
+        }
+
+        /** Adds, once, what has become visible meanwhile. Otherwise a busy lane would never count as scanned. */
+        private boolean extend() {
+            scanned.add(lane.destination());
+            if (isExtended) return false;
+            isExtended = true;
+            loggedEnd = Math.max(loggedEnd, lane.visibleEnd());
+            if (loggedEnd == lane.logged().endOffset())
+                inMemoryEnd = lane.inMemory().endOffset();
+            return true;
         }
 
         private boolean stepLogged(MoveBatch batch) {

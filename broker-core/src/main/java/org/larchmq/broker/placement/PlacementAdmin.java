@@ -467,7 +467,7 @@ public final class PlacementAdmin {
             if (!force && !dryRun)
                 losses.requireClear(
                         ErrorCode.ILLEGAL_STATE,
-                        "merged partitions would exceed a limit; raise it, or drop their oldest messages with --force");
+                        "merged partitions would exceed a limit; raise it, or drop the excess with --force");
             details.addAll(losses.obstacles());
             startMove(plan);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.larchmq.message.DestinationKind.QUEUE;
 import static org.larchmq.message.DestinationKind.TOPIC;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.LongStream;
@@ -24,6 +25,8 @@ import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.routing.PlacementRule.Phase;
+import org.larchmq.routing.SlotTable;
+import org.larchmq.routing.Slots;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.SimulatedDisk;
 
@@ -454,5 +457,37 @@ class MoveScenariosTest extends ShardScenario {
         shards.advance(5_000);
         assertThat(state("main").find(true, "m.t").retention().messages()).isEqualTo(10);
         assertThat(numbers(subscribe("main", "m.t", "absent", 100))).hasSize(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stuckConsumerDoesNotStopTheGroupsThatStayInOtherQueues(boolean isPersistent) {
+        place("m.>", "c");
+        for (int i = 0; i < 10; i++) store("c", QUEUE, "m.stuck", new Draft().key("g" + i));
+        consume("c", "m.stuck");
+        admin(admin -> admin.set("m.>", List.of("c", "b"), SlotTable.By.KEY, false, OptionalInt.of(0), false));
+        shards.advance(1_000);
+        SimulatedClient moved = consume("b", "m.q");
+        List<Long> expected = new ArrayList<>();
+        SimulatedClient staying = connect("c");
+        for (int i = 0; i < 20; i++) {
+            if (i == 10) staying.consume(1, QUEUE, "m.q", "", 100, reply -> {});
+            shards.advance(1_000);
+            store("c", QUEUE, "m.q", new Draft().key("g" + i).persistent(isPersistent));
+            if (shards.routes().route("m.q").ownersOf(Slots.of("g" + i)).to().equals("c")) expected.add(11L + i);
+        }
+        shards.advance(1_000);
+        assertThat(progress()).contains("m.stuck");
+        assertThat(numbers(staying)).isNotEmpty().isEqualTo(expected);
+        assertThat(numbers(moved)).isNotEmpty().hasSize(20 - expected.size());
+    }
+
+    @Test
+    void emptiedShardIsNoLongerRead() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 3, new Draft());
+        startDrain(0);
+        shards.advance(5_000);
+        assertThat(shards.routes().readers(QUEUE, "m.q")).containsExactly("main");
     }
 }
