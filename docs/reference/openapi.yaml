@@ -3937,7 +3937,7 @@ paths:
   /api/v1/move/stop:
     post:
       operationId: move.stop
-      summary: Stop moving messages between shards, which can reorder partly moved groups.
+      summary: Stop moving messages between shards, and leave the slots where they are.
       responses:
         '200':
           description: Done.
