@@ -1,20 +1,12 @@
 package org.larchmq.server.operation;
 
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.BackupSource;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.Node;
-import org.larchmq.store.catalog.DataDirectory;
-import org.larchmq.store.io.Clock;
-import org.larchmq.store.io.Disk;
-import org.larchmq.store.io.DiskFile;
-import org.larchmq.store.io.NioDisk;
-import org.larchmq.store.io.StoreException;
-import org.larchmq.store.log.BackupLease;
 
 /**
  * The operations behind {@code larchmq backup --all-shards}. The log contains the secrets of access keys, which no role may read, so
@@ -78,41 +70,28 @@ public final class BackupOperations {
 
     private static SnapshotStep step(Call call) {
         Node node = permittedNode(call);
-        Disk disk = new NioDisk(node.settings().dataDirectory());
+        BackupSource source = new BackupSource(node.settings().dataDirectory());
         long id = call.get(ID);
         return switch (call.get(STEP)) {
-            case LEASE -> {
-                long lease = new BackupLease(disk, DataDirectory.COMMIT_LOG, Clock.system()).id();
-                if (lease != id) BackupLease.release(disk, DataDirectory.COMMIT_LOG, id);
-                yield new SnapshotStep(lease, List.of(), 0);
-            }
+            case LEASE -> new SnapshotStep(source.renewLease(id), List.of(), 0);
             case PAUSE ->
                 new SnapshotStep(0, node.read(shard -> shard.snapshot().pause(id)), 0);
             case RESUME ->
                 new SnapshotStep(
                         0, List.of(), node.ask(shard -> shard.snapshot().resume(id)));
             case RELEASE -> {
-                BackupLease.release(disk, DataDirectory.COMMIT_LOG, id);
+                source.release(id);
                 yield new SnapshotStep(0, List.of(), 0);
             }
         };
     }
 
     private static LogFilePart read(Call call) {
-        Disk disk = NioDisk.readOnly(permittedNode(call).settings().dataDirectory());
-        String path = call.get(FILE);
-        if (path.isEmpty()) return new LogFilePart(0, new byte[0], disk.list(DataDirectory.COMMIT_LOG));
-        if (!path.matches("format|" + DataDirectory.COMMIT_LOG + "/\\w[\\w.-]*"))
-            throw AdminError.BAD_REQUEST.because(
-                    "that file is not part of a backup", "name 'format' or 'commitlog/NAME'");
-        try (DiskFile file = disk.open(path, false)) {
-            ByteBuffer bytes = ByteBuffer.allocate(call.get(LENGTH).intValue());
-            int count = file.read(bytes, call.get(OFFSET));
-            return new LogFilePart(file.size(), Arrays.copyOf(bytes.array(), count), List.of());
-        } catch (StoreException e) {
-            if (disk.exists(path)) throw e;
-            return new LogFilePart(-1, new byte[0], List.of());
-        }
+        BackupSource source = new BackupSource(permittedNode(call).settings().dataDirectory());
+        if (call.get(FILE).isEmpty()) return new LogFilePart(0, new byte[0], source.logFiles());
+        return source.read(call.get(FILE), call.get(OFFSET), call.get(LENGTH).intValue())
+                .map(part -> new LogFilePart(part.fileBytes(), part.content().array(), List.of()))
+                .orElseGet(() -> new LogFilePart(-1, new byte[0], List.of()));
     }
 
     private static Node permittedNode(Call call) {
