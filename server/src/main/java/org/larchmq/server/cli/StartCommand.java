@@ -1,8 +1,12 @@
 package org.larchmq.server.cli;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
@@ -13,6 +17,8 @@ import org.larchmq.server.process.RunningBroker;
 import org.larchmq.server.security.InitialUser;
 import org.larchmq.server.security.LocalSecret;
 import org.larchmq.server.security.Security;
+import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.catalog.RestoreMarker;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,6 +52,7 @@ final class StartCommand implements Callable<Integer> {
         Optional<ClusterSettings> member = cluster.of(configuration);
         data.usable();
         refuseSecondStart();
+        refuseNestedBackup();
         try {
             InitialUser.create(configuration.usersFile(data.directory()), System.getenv());
         } catch (IllegalArgumentException e) {
@@ -68,6 +75,18 @@ final class StartCommand implements Callable<Integer> {
         } catch (BrokerStartException e) {
             throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
         }
+    }
+
+    /** A backup that was copied one level too deep would be ignored, and the broker would start empty. */
+    private void refuseNestedBackup() {
+        if (Files.exists(data.directory().resolve(DataDirectory.COMMIT_LOG))) return;
+        File[] backups = data.directory().toFile().listFiles(child -> new File(child, RestoreMarker.NAME).isFile());
+        if (backups == null || backups.length == 0) return;
+        throw new CommandException(
+                ExitCodes.FAILED,
+                data.directory() + " is not a data directory, but has a backup in "
+                        + Stream.of(backups).map(File::toString).sorted().collect(Collectors.joining(" and "))
+                        + ". Remedy: to restore, give this broker's backup as --data; to start empty, move the backups elsewhere");
     }
 
     /** A second start of the same broker would fail at its port, with the useless remedy of choosing another one. */

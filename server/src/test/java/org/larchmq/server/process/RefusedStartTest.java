@@ -56,6 +56,14 @@ class RefusedStartTest {
     }
 
     @Test
+    void aDirectoryThatContainsABackupIsNotTakenForAnEmptyOne() throws Exception {
+        Path backup = Files.createDirectories(data.resolve("b"));
+        Files.createFile(backup.resolve("restored"));
+        assertRefused(start(data, "--port=0"), backup.toString());
+        assertThat(data.toFile().list()).containsExactly("b");
+    }
+
+    @Test
     void anAddressThatIsNotLoopbackIsRefused() {
         Ran ran = start(data, "--port=0", "--host=0.0.0.0");
         assertRefused(ran, "0.0.0.0");

@@ -7,7 +7,7 @@ import org.larchmq.store.io.DiskFile;
 /** The empty file "restored". It says that clients may have seen a longer version of this directory's log. */
 @NullMarked
 public final class RestoreMarker {
-    private static final String NAME = "restored";
+    public static final String NAME = "restored";
 
     private RestoreMarker() {}
 
