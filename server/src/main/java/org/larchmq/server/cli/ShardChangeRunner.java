@@ -63,6 +63,19 @@ record ShardChangeRunner(Exchange exchange) {
         return ExitCodes.OK;
     }
 
+    int showMove() throws IOException {
+        PrintWriter out = exchange.command().getOut();
+        Map<String, Object> state = exchange.client().call("move show", Map.of());
+        if (exchange.output().isForPeople()) {
+            print(state, out);
+            if (state.get("lastStopped") instanceof String time)
+                out.println(Tables.printable("A move was last stopped at " + time + "."));
+        } else {
+            exchange.output().print(out, state);
+        }
+        return ExitCodes.OK;
+    }
+
     private void followMove(@Nullable Object earlierStop) throws IOException {
         List<?> shown = List.of();
         while (true) {
