@@ -206,7 +206,8 @@ final class MainRecovery {
         Optional<ShardLeader> rival = network.leader(ShardInfo.MAIN, former.storeId());
         if (rival.isPresent())
             throw refusal("the previous store is still running at "
-                    + rival.get().broker().clusterAddress() + "; stop its brokers first");
+                    + rival.get().broker().clusterAddress()
+                    + "; stop its brokers first, or stop the restored copy if that is only a test");
     }
 
     private MetadataCopy newest(Map<String, CallResult> replies) {

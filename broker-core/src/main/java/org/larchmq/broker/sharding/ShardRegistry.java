@@ -179,7 +179,8 @@ public final class ShardRegistry {
         Optional<ShardLeader> rival = directory.leader(name);
         if (rival.isPresent()) {
             throw refusal("the previous store of shard '" + name + "' is still running at "
-                    + rival.get().broker().clusterAddress() + "; stop its brokers first");
+                    + rival.get().broker().clusterAddress()
+                    + "; stop its brokers first, or stop the restored copy if that is only a test");
         }
         Map<String, byte[]> changes = new TreeMap<>();
         directory.shard(name).map(ShardRecords::retire).ifPresent(changes::putAll);

@@ -93,7 +93,8 @@ final class BootstrapGuard {
         }
         LOG.warn(
                 "LMQ575 Bootstrapping although the seed {} accepts connections and does not report its"
-                        + " status ({}). Remedy: if it belongs to a cluster, stop this broker before clients use"
+                        + " status ({}). Remedy: none if it is another shard that is being restored at the same time."
+                        + " Otherwise, if it belongs to a cluster, stop this broker before clients use"
                         + " it, move its data directory aside and start it without --bootstrap",
                 address,
                 why);

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.Views.TransactionView;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.broker.sharding.ShardStatus;
 import org.larchmq.cluster.status.Advertised;
 import org.larchmq.routing.PlacementRule;
@@ -20,6 +21,9 @@ import org.larchmq.routing.PlacementRule;
  */
 @NullMarked
 public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pending> pending) {
+    /** Begins the part of the placement check that lists unreachable data. */
+    public static final String UNREACHABLE_DATA = "No route reaches some messages: ";
+
     /** A leader change leaves transactions in doubt for less than this. */
     private static final long IN_DOUBT_WARNING_SECONDS = 30;
 
@@ -37,12 +41,13 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
         }
     }
 
-    /** Empty with one shard, unless a removed one has left transactions in doubt. */
+    /** Empty with one shard, unless it awaits replacement, or a removed one has left transactions in doubt. */
     static Optional<ShardHealth> read(Inspection broker) {
         List<ShardStatus> shards = Node.await(broker.shards());
+        boolean hasOtherShards = shards.size() > 1 || shards.stream().anyMatch(ShardStatus::awaitsReplacement);
         Optional<Pending> pending = broker.administrator()
                 .flatMap(leader -> Node.await(leader.submit(shard -> CompletableFuture.completedFuture(
-                        shards.size() > 1 || !shard.transactionsInDoubt().isEmpty()
+                        hasOtherShards || !shard.transactionsInDoubt().isEmpty()
                                 ? Optional.of(pendingOn(shard))
                                 : Optional.<Pending>empty()))));
         if (shards.size() < 2 && pending.isEmpty()) return Optional.empty();
@@ -81,6 +86,11 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
 
     /** Completes "the shard"; empty if it has none. */
     public static String problem(ShardStatus shard) {
+        // a recreated main reports itself as the leader
+        if (shard.awaitsReplacement()
+                && shard.leader().isPresent()
+                && !shard.shard().name().equals(ShardInfo.MAIN))
+            return "is running, and so is a restored copy of it; stop the copy unless it is meant to take over";
         if (shard.awaitsReplacement())
             return "was restored, and waits for 'larchmq shard replace "
                     + shard.shard().name() + "'";
@@ -94,7 +104,7 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
     private static Check placementCheck(Pending work) {
         List<String> problems = new ArrayList<>();
         if (!work.unreachableData().isEmpty())
-            problems.add("No route reaches some messages: " + String.join("; ", work.unreachableData()));
+            problems.add(UNREACHABLE_DATA + String.join("; ", work.unreachableData()));
         if (!work.changingRules().isEmpty())
             problems.add("The placement of " + String.join(", ", work.changingRules()) + " is changing, and holds back "
                     + Words.count(work.heldPartitions(), "partition") + " here");
@@ -105,7 +115,7 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
                 problems.isEmpty() ? "No placement is changing" : String.join("; ", problems),
                 work.unreachableData().isEmpty()
                         ? "See what it waits for with 'larchmq placement show'"
-                        : "Run the listed commands, or discard the messages with 'larchmq destination purge' and --shard");
+                        : "Run the listed commands, or discard the messages with 'larchmq destination purge' and --shard, and retained ones with --retained as well");
     }
 
     /** None is critical: a probe must not take this broker out of service for another shard's failure. */

@@ -53,6 +53,24 @@ record ShardCall(Call call, Routes routes) {
         return call.services().node().inspection().orElseThrow();
     }
 
+    /** Whether this broker has a connection to the leader of a shard. */
+    boolean isReachable(String shard) {
+        return Node.await(inspection().shards()).stream()
+                .anyMatch(each ->
+                        each.shard().name().equals(shard) && each.leader().isPresent());
+    }
+
+    /** The next step if a shard does not answer because it, or this one, is restored and not yet accepted. Main comes first. */
+    Optional<String> replacementRemedy(String silentShard) {
+        return Node.await(inspection().shards()).stream()
+                .filter(each -> each.awaitsReplacement() && each.leader().isEmpty())
+                .map(each -> each.shard().name())
+                .filter(name -> name.equals(silentShard) || name.equals(self()))
+                .findFirst()
+                .map(name -> "to accept the restored shard, run 'larchmq shard replace " + name
+                        + "' on a broker of shard 'main'");
+    }
+
     /** The destination that the call names. */
     Optional<Address> destination() {
         for (Parameter<?> parameter : call.operation().parameters()) {
@@ -127,7 +145,9 @@ record ShardCall(Call call, Routes routes) {
         try {
             byte[] answer = Node.await(reply, Duration.ofNanos(deadlineNanos - System.nanoTime()));
             return Json.object(LeaderCalls.decode(answer)
-                    .orElseThrow(() -> AdminError.NOT_LEADER.because("it is unreachable or has no leader", remedy)));
+                    .orElseThrow(() -> AdminError.NOT_LEADER.because(
+                            "it is unreachable or has no leader",
+                            replacementRemedy(shard).orElse(remedy))));
         } catch (AdminException e) {
             // the login is valid here, so the caller must not be told to discard it
             if (e.error() == AdminError.UNAUTHENTICATED)

@@ -19,6 +19,7 @@ import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Check;
 import org.larchmq.server.monitor.Monitor;
 import org.larchmq.server.monitor.Node;
+import org.larchmq.server.monitor.ShardHealth;
 import org.larchmq.server.monitor.Words;
 
 /** Merges the overviews of several shards into that of the cluster. */
@@ -53,7 +54,7 @@ final class ShardedOverview {
         List<Map<String, Object>> ownFirst = answers.results().values().stream()
                 .sorted(Comparator.comparing(part -> !shards.self().equals(part.get(ShardFields.SHARD))))
                 .toList();
-        List<Check> checks = worstChecks(answers).stream()
+        List<Check> checks = worstChecks(shards, answers).stream()
                 .map(check -> withCause(shards, check))
                 .toList();
         List<String> all = shards.routes().shardNames();
@@ -66,7 +67,7 @@ final class ShardedOverview {
     }
 
     /** Names every shard that fails a check. Of a check that all pass, one shard's detail stands for the others. */
-    private static Collection<Check> worstChecks(ShardAnswers answers) {
+    private static Collection<Check> worstChecks(ShardCall shards, ShardAnswers answers) {
         Map<Check.Name, Check> worst = new EnumMap<>(Check.Name.class);
         answers.results().forEach((shard, overview) -> {
             for (Map<String, Object> json : Json.objects(overview.get("checks"))) {
@@ -87,7 +88,9 @@ final class ShardedOverview {
                             "No answer from shard " + String.join(", ", answers.missing()),
                             "See 'larchmq shard list'; "
                                     + answers.missing().stream()
-                                            .map(ShardedOverview::remedyForMissing)
+                                            .map(shard -> shards.replacementRemedy(shard)
+                                                    .orElseGet(() -> remedyForMissing(shard)))
+                                            .distinct()
                                             .collect(Collectors.joining("; "))));
         }
         return worst.values();
@@ -114,12 +117,13 @@ final class ShardedOverview {
                             .submit(shard ->
                                     shard.placement().progress(rule.get().pattern())),
                     CAUSE_TIMEOUT);
+            String kept = check.detail().contains(ShardHealth.UNREACHABLE_DATA) ? check.detail() + ". " : "";
             return causes.isEmpty()
                     ? check
                     : new Check(
                             check.name(),
                             check.status(),
-                            "The placement of " + rule.get().pattern() + " is changing: " + causes.get(0),
+                            kept + "The placement of " + rule.get().pattern() + " is changing: " + causes.get(0),
                             check.remedy());
         } catch (AdminException e) {
             return check;

@@ -41,6 +41,14 @@ class AddressChecksTest {
         assertThat(shardsCheck("lb:1", "lb:1").remedy()).contains("cluster.advertiseToClients");
     }
 
+    @Test
+    void aRunningShardIsNotMistakenForItsRestoredCopy() {
+        ShardStatus live = shard("b", "b:1");
+        assertThat(ShardHealth.problem(new ShardStatus(live.shard(), live.leader(), 1, List.of(), true)))
+                .contains("stop the copy")
+                .doesNotContain("shard replace");
+    }
+
     private static Check shardsCheck(String first, String second) {
         var idle = new ShardHealth.Pending(List.of(), 0, 0, 0, List.of());
         return new ShardHealth("main", List.of(shard("main", first), shard("b", second)), Optional.of(idle))
