@@ -6,11 +6,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Wildcards;
 import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.routing.MessageSlots;
+import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.Slots;
 import org.larchmq.server.json.Json;
@@ -33,7 +35,7 @@ final class ShardedSends {
 
     static Map<String, Object> send(ShardCall shards) {
         Address to = shards.call().get(Parameter.DESTINATION);
-        String owner = owner(shards.routes(), to.name(), MessageOperations.message(shards.call()));
+        String owner = recipient(shards, to, MessageOperations.message(shards.call()));
         try {
             return shards.ask(owner, Map.of());
         } catch (AdminException e) {
@@ -41,6 +43,24 @@ final class ShardedSends {
             createPartitions(shards, to, Set.of(owner));
             return shards.ask(owner, Map.of());
         }
+    }
+
+    /** A message without a key avoids an unreachable owner if its destination is unordered. */
+    private static String recipient(ShardCall shards, Address to, MessageRef message) {
+        String owner = owner(shards.routes(), to.name(), message);
+        Route route = shards.routes().route(to.name());
+        if (!route.isPartitioned() || shards.isReachable(owner)) return owner;
+        if (new MessageSlots().of(message) != MessageSlots.NONE || !isUnordered(shards, to)) return owner;
+        return route.owners().stream()
+                .filter(other -> route.slotOf(other, 0) >= 0 && shards.isReachable(other))
+                .findFirst()
+                .orElse(owner);
+    }
+
+    private static boolean isUnordered(ShardCall shards, Address address) {
+        return shards.call().read(shard -> shard.settings(address.isTopic(), address.name())).stream()
+                .anyMatch(setting -> setting.name().equals(DestinationSettings.ORDERING.name())
+                        && setting.value().equals(Json.word(DestinationSettings.Ordering.NONE)));
     }
 
     static ShardAnswers partitions(ShardCall shards, Address address) {

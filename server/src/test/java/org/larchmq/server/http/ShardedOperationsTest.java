@@ -433,6 +433,7 @@ class ShardedOperationsTest {
         assertThat(run("placement set moving --shards b --move --dry-run")).contains(MESSAGES + " pending");
         run("placement set moving --shards b --move --rate 1 --no-wait");
         assertThat(call("move/show")).containsEntry("done", false);
+        assertThat(run("move show")).startsWith("The messages of 'moving' are moving");
         assertThat(call("move/stop", "dryRun", true).get("details")).asString().contains("may overtake");
 
         assertThat(run("placement set moving --shards b --move")).contains("The move has ended");
@@ -462,6 +463,7 @@ class ShardedOperationsTest {
     @Order(Integer.MAX_VALUE)
     void aLostShardIsNamedThenRestoredDrainedAndRemoved() throws Exception {
         fill("keyed.lost");
+        String keyless = queueThatSendsKeylessMessagesTo("c");
         Path backup = directory.resolve("backup");
         assertThat(c.larchmq("backup", backup.toString()).out()).contains("shard 'c'");
         c.close();
@@ -473,9 +475,18 @@ class ShardedOperationsTest {
         for (String command : List.of("message browse keyed.lost", "destination purge keyed.lost --yes", "export"))
             assertThat(exits(ExitCodes.FAILED, command)).contains("shard c");
         assertThat(follower.get("/health/checks").statusCode()).isEqualTo(200);
+        assertThat(exits(ExitCodes.FAILED, "message send", keyless, "hello")).contains("shard c");
+        exits(ExitCodes.PARTLY, "destination set", keyless, "ordering", "none");
+        run("message send", keyless, "hello");
+        // an ID that equals the name has the same slot
+        exits(ExitCodes.FAILED, "message send", keyless, "hello", "--properties", "JMS_LARCH_DEDUP_ID=" + keyless);
 
         c = main.prepareShard("c", backup).start();
         c.get("/health/live");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(main.larchmq("check", "shards").out())
+                        .contains("larchmq shard replace c")
+                        .doesNotContain("--force"));
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> run("shard replace c"));
         awaitServing();
         assertThat(b.unsettled("keyed.lost")).isEqualTo(MESSAGES);
@@ -494,5 +505,15 @@ class ShardedOperationsTest {
         assertThat(items("shard/list")).hasSize(3);
         run("shard remove c --yes");
         assertThat(items("shard/list")).extracting("shard").containsExactly("main", "b");
+    }
+
+    private String queueThatSendsKeylessMessagesTo(String shard) {
+        for (int number = 0; number < MESSAGES; number++) {
+            String queue = "keyed.keyless" + number;
+            call("destination/create", "destination", queue);
+            call("message/send", "destination", queue, "text", "hello");
+            if (!items("message/browse", "queue", queue, "shard", shard).isEmpty()) return queue;
+        }
+        throw new AssertionError("no name has a slot of shard " + shard);
     }
 }
