@@ -498,7 +498,8 @@ class ShardedOperationsTest {
         run("destination purge keyed.lost --yes");
         run("shard drain c");
         assertThat(items("shard/list").get(2)).containsEntry("state", "drained");
-        assertThat(exits(ExitCodes.CONFLICT, "shard remove c --yes")).containsSubsequence("keyed.lost", "Remedy: see");
+        assertThat(exits(ExitCodes.CONFLICT, "shard remove c --yes"))
+                .containsSubsequence("keyed.lost", "Remedy: resolve");
         for (Map<String, Object> row : items("destination/retention", "shard", "c"))
             run("destination delete --yes --shard c", row.get("destination"));
         run("shard remove c --dry-run");
