@@ -173,6 +173,10 @@ public final class ShardRegistry {
         if (name.equals(ShardInfo.MAIN) && directory.isMain())
             return recovery.takeOver(directory.storeId(), force).thenRun(() -> directory.setOrphan(null));
         metadata.checkChangeable();
+        if (applicant(name).isEmpty() && directory.leader(name).isPresent()) {
+            throw refusal("shard '" + name
+                    + "' is in use already, and no restored store of it is waiting; see 'larchmq shard list'");
+        }
         ShardInfo next = applicant(name)
                 .orElseThrow(() -> refusal("no restored store of shard '" + name
                         + "' has contacted main; start it with --shard " + name + " and --seed"));

@@ -301,6 +301,7 @@ class ShardingTest {
         await(on("main").registry().replace("b", false));
 
         assertThat(on("main").directory().leader("b")).isPresent();
+        assertThatThrownBy(() -> on("main").registry().replace("b", false)).hasMessageContaining("in use already");
         assertEqualCopies();
     }
 
