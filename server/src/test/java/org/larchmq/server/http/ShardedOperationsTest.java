@@ -434,7 +434,7 @@ class ShardedOperationsTest {
         run("placement set moving --shards b --move --rate 1 --no-wait");
         assertThat(call("move/show")).containsEntry("done", false);
         assertThat(run("move show")).startsWith("The messages of 'moving' are moving");
-        assertThat(call("move/stop", "dryRun", true).get("details")).asString().contains("may overtake");
+        assertThat(call("move/stop", "dryRun", true).get("details")).asString().contains("stays on main");
 
         assertThat(run("placement set moving --shards b --move")).contains("The move has ended");
         assertThat(items("message/browse", "queue", "moving", "shard", "b")).hasSize(MESSAGES);
