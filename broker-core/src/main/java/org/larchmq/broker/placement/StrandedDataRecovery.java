@@ -57,23 +57,33 @@ final class StrandedDataRecovery {
                 .flatMap(pattern -> routes.rule(pattern).stream())
                 .map(rule -> rule.withFormer(rule.former().with(Routes.MAIN)))
                 .toList();
-        if (!isClear() || hasUndefinedSubscription()) core.cycle().later(this::write);
+        if (!isClear() || !undefinedSubscriptions().isEmpty()) core.cycle().later(this::write);
     }
 
-    private boolean hasUndefinedSubscription() {
+    private List<SubscriptionDefinition> undefinedSubscriptions() {
         return topology.subscriptions().durable().stream()
                 .map(SubscriptionDefinition::of)
-                .anyMatch(
-                        local -> ownership.definition(local.name()) == null && !local.isOnlyOnMain(ownership.routes()));
+                .filter(local -> ownership.definition(local.name()) == null && !local.isOnlyOnMain(ownership.routes()))
+                .toList();
     }
 
     private void write() {
         List<PlacementRule> rules = amendedRules;
+        List<SubscriptionDefinition> adopted = undefinedSubscriptions();
         var refusal = Retries.attempt(() -> coordinator.write(rules));
         if (refusal.isPresent()) {
             if (refusal.get().code() == ErrorCode.DISK_FULL)
                 core.cycle().runLater(Retries.MAX_DELAY_MILLIS, this::write);
             return;
+        }
+        for (SubscriptionDefinition each : adopted) {
+            // joining a second shard also spreads the subscriptions of topics that every shard has
+            if (ownership.routes().ruleFor(each.topic()).version() == 0) continue;
+            LOG.warn(
+                    "LMQ286 The durable {} to '{}' was only on shard 'main', and now collects messages on all shards"
+                            + " of its topic. Remedy: if it was deleted after the backup, run 'larchmq subscription delete'",
+                    each.name(),
+                    each.topic());
         }
         for (PlacementRule rule : rules) {
             LOG.warn(

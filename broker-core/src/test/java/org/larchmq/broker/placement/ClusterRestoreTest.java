@@ -93,6 +93,19 @@ class ClusterRestoreTest extends ShardScenario {
     }
 
     @Test
+    void aDeletedSubscriptionThatMainBringsBackIsNamed() {
+        place("t", "main", "b");
+        define("t", "");
+        SimulatedDisk backup = shards.backUp("main");
+        ask(then -> connect("main").unsubscribe("audit", then));
+        shards.restore("main", backup);
+        try (CapturedLog log = new CapturedLog(StrandedDataRecovery.class)) {
+            shards.replace("main", false);
+            assertThat(log.lines()).singleElement().asString().contains("LMQ286", "'audit'");
+        }
+    }
+
+    @Test
     void aBacklogUnderAnotherDefinitionPreventsTheReplacement() {
         subscribeOnEmptyMain("t");
 
