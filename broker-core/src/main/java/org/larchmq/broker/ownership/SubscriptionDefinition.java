@@ -91,7 +91,8 @@ public record SubscriptionDefinition(
         if (fits(local) || local.unsettled() == 0) return Optional.empty();
         String source = "'topic://" + local.destination().name() + "'";
         return Optional.of("the durable " + name() + " has messages on shard '" + shard
-                + "', but the cluster defines it with another topic, selector or kind: save them with 'larchmq export'"
+                + "', but the cluster defines it with another topic, selector or kind: save them with 'larchmq export --shard "
+                + shard + "'"
                 + " while its topic is placed on that shard, then run: larchmq destination purge " + source
                 + " --subscription '" + terms.name() + "'"
                 + (terms.owner().isEmpty() ? "" : " --client '" + terms.owner() + "'") + " --shard " + shard);
