@@ -2,16 +2,16 @@ package org.larchmq.server.operator;
 
 import java.nio.file.Path;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random operator commands and failures, on real brokers with the real command line and client. A seed fixes the choices, but not
- * the timing. It needs a range of free ports, so only {@code .ci/soak.d/operator} runs it.
+ * the timing. It needs a range of free ports, from {@code operator.port} on. {@code .ci/soak.d/operator} runs more seeds.
  */
-@EnabledIfSystemProperty(named = "operator.port", matches = "\\d+")
+@Tag("soak")
 class RandomOperatorTest {
     /** So many consecutive seeds can run in parallel. */
     private static final int PORT_RANGES = 20;
@@ -24,7 +24,7 @@ class RandomOperatorTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void printedRemediesLeadBackToHealthAndNothingIsLost(long seed, @TempDir Path directory) throws Exception {
-        int firstPort = Integer.getInteger("operator.port") + Hosts.PORTS * Math.floorMod(seed, PORT_RANGES);
+        int firstPort = Integer.getInteger("operator.port", 25_000) + Hosts.PORTS * Math.floorMod(seed, PORT_RANGES);
         try (OperatorRun run = new OperatorRun(seed, directory, firstPort)) {
             run.run();
         }
