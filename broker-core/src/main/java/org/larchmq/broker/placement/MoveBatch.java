@@ -33,8 +33,8 @@ import org.larchmq.routing.GroupTopicNames;
 /** Collects messages that leave this shard, and then puts them into the outbox with one entry. Both happen in one task. */
 @NullMarked
 final class MoveBatch {
-    static final int MAX_MESSAGES = 1_000;
-    private static final int MAX_BYTES = 512 << 10;
+    static final int MAX_MESSAGES = 4_000;
+    private static final int MAX_BYTES = 2 << 20;
 
     private final Foundation core;
     private final Dispatcher dispatcher;

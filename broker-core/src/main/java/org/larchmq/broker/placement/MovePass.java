@@ -37,7 +37,7 @@ import org.larchmq.store.queue.Row;
  */
 @NullMarked
 final class MovePass {
-    private static final int BYTES_PER_STEP = 1 << 20;
+    private static final int BYTES_PER_STEP = 4 << 20;
     /** What a look at a destination or row counts as. */
     private static final int VISIT_BYTES = 256;
 
