@@ -1,8 +1,7 @@
 package org.larchmq.server.config;
 
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.NoSuchFileException;
+import static org.larchmq.server.config.YamlFile.isNothing;
+
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,14 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import org.larchmq.broker.settings.DestinationSettings;
-import org.larchmq.message.TextFiles;
 import org.larchmq.server.config.Configuration.Rule;
-import org.larchmq.server.json.InputLimits;
-import org.larchmq.server.json.Yaml;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -39,7 +32,6 @@ final class ConfigFile {
     /** The section whose names are patterns of destinations, each with settings of its own. */
     private static final String RULES = "destinations.rules";
 
-    private static final int MAX_BYTES = 8 << 20;
     private static final int MAX_VALUE_CHARS = 1 << 16;
 
     private final Path file;
@@ -53,23 +45,7 @@ final class ConfigFile {
     /** @throws ConfigException when the file cannot be read or is not such a list */
     static Contents read(Path file) {
         ConfigFile reading = new ConfigFile(file);
-        try {
-            String text = TextFiles.read(file, MAX_BYTES);
-            Optional<Node> root = new Compose(Yaml.checkLimits(text).build()).composeString(text);
-            if (root.isPresent() && !isNothing(root.get())) reading.section("", root.get());
-        } catch (NoSuchFileException e) {
-            throw new ConfigException("the configuration file " + file + " does not exist");
-        } catch (CharacterCodingException e) {
-            throw new ConfigException("the configuration file " + file + " is not UTF-8 text");
-        } catch (IOException e) {
-            throw new ConfigException("the configuration file " + file + " cannot be read: " + e.getMessage());
-        } catch (InputLimits.ExceededException e) {
-            throw new ConfigException(file + ": " + e.getMessage());
-        } catch (MarkedYamlEngineException e) {
-            throw new ConfigException(reading.at(e.getProblemMark()) + ": not valid YAML: " + e.getProblem());
-        } catch (YamlEngineException e) {
-            throw new ConfigException(file + ": not valid YAML: " + e.getMessage());
-        }
+        YamlFile.compose(file).ifPresent(root -> reading.section("", root));
         return new Contents(reading.entries, List.copyOf(reading.rules.values()));
     }
 
@@ -185,13 +161,7 @@ final class ConfigFile {
                 origin + ": " + what + " is longer than the limit of " + MAX_VALUE_CHARS + " characters");
     }
 
-    private static boolean isNothing(Node node) {
-        return node instanceof ScalarNode scalar
-                && scalar.isPlain()
-                && scalar.getValue().matches("|~|null|Null|NULL");
-    }
-
     private Origin at(Optional<Mark> mark) {
-        return Origin.line(file, mark.map(Mark::getLine).orElse(0) + 1);
+        return YamlFile.origin(file, mark);
     }
 }

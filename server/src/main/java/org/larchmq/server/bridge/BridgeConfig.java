@@ -1,0 +1,58 @@
+package org.larchmq.server.bridge;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.server.monitor.Address;
+
+/** The contents of a bridge.yaml. Paths are absolute, and have not been checked for existence. */
+@NullMarked
+public record BridgeConfig(Remote remote, Local local, List<Route> routes) {
+    /**
+     * Reads and validates a file, without opening the files that it names.
+     *
+     * @throws org.larchmq.server.config.ConfigException naming the line and the remedy
+     */
+    public static BridgeConfig read(Path file) {
+        return new BridgeFile(file).read();
+    }
+
+    /** The other broker and its client. */
+    public record Remote(
+            List<ClassPathEntry> classpath,
+            Path jndi,
+            @Nullable Login login) {}
+
+    /** A jar, a directory of classes or, if it was written as a wildcard, a directory of jars. */
+    public record ClassPathEntry(Path path, boolean isWildcard) {}
+
+    /** The LarchMQ broker or cluster. */
+    public record Local(String url, @Nullable Login login) {
+        @Override
+        public String toString() {
+            return "Local[" + login + "]"; // the URL may contain a password
+        }
+    }
+
+    /** A user, and the file whose first line is the password. */
+    public record Login(String user, Path passwordFile) {}
+
+    /**
+     * Moves one destination's messages to the destination of the same name on the other side.
+     *
+     * @param isInbound whether LarchMQ is the target
+     * @param rejected the queue at the source for messages that cannot be converted
+     */
+    public record Route(
+            boolean isInbound, Address address, @Nullable Address rejected) {
+        String direction() {
+            return isInbound ? "in" : "out";
+        }
+
+        @Override
+        public String toString() {
+            return direction() + " " + address;
+        }
+    }
+}

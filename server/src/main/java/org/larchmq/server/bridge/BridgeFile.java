@@ -1,0 +1,188 @@
+package org.larchmq.server.bridge;
+
+import java.io.File;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.server.bridge.BridgeConfig.ClassPathEntry;
+import org.larchmq.server.bridge.BridgeConfig.Login;
+import org.larchmq.server.bridge.BridgeConfig.Route;
+import org.larchmq.server.config.ConfigException;
+import org.larchmq.server.config.YamlFile;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+
+/** Reads a bridge.yaml. Its errors never quote the URL, which may contain a password. */
+@NullMarked
+final class BridgeFile {
+    private static final int MAX_ROUTES = 1000;
+    private static final int MAX_VALUE_CHARS = 1 << 16;
+
+    /** Wildcards, lists, options and qualified names, which the two brokers would interpret differently. */
+    private static final Pattern NOT_ONE_DESTINATION = Pattern.compile("(^|\\.)[*>#](\\.|$)|[,?]|::|://");
+
+    private final Path file;
+
+    BridgeFile(Path file) {
+        this.file = file;
+    }
+
+    BridgeConfig read() {
+        Node root = YamlFile.compose(file)
+                .orElseThrow(() -> new ConfigException(file + " is empty. Remedy: add remote, local and routes"));
+        Section all = new Section("the file", root, "remote", "local", "routes");
+        Section remote = new Section("remote", all.get("remote"), "classpath", "jndi", "user", "passwordFile");
+        Section local = new Section("local", all.get("local"), "url", "user", "passwordFile");
+        return new BridgeConfig(
+                new BridgeConfig.Remote(classpath(remote.get("classpath")), remote.path("jndi"), login(remote)),
+                new BridgeConfig.Local(local.text("url"), login(local)),
+                routes(all.get("routes")));
+    }
+
+    private List<ClassPathEntry> classpath(Node node) {
+        List<ClassPathEntry> entries = new ArrayList<>();
+        for (Node item : node instanceof SequenceNode list ? list.getValue() : List.of(node)) {
+            for (String entry : scalar("classpath", item).split(File.pathSeparator, -1)) {
+                String path = entry.replaceFirst("(^|[/\\\\])\\*(\\.jar)?$", "$1");
+                if (!entry.isEmpty()) entries.add(new ClassPathEntry(resolve(path, item), !path.equals(entry)));
+            }
+        }
+        if (entries.isEmpty()) throw error(node, "classpath is empty", "name the client's jars, such as client/*");
+        return List.copyOf(entries);
+    }
+
+    private static @Nullable Login login(Section section) {
+        if (!section.has("user") && !section.has("passwordFile")) return null;
+        return new Login(section.text("user"), section.path("passwordFile"));
+    }
+
+    private List<Route> routes(Node node) {
+        if (!(node instanceof SequenceNode list) || list.getValue().isEmpty())
+            throw error(node, "routes must list at least one route", "add a line such as '- {in: queue://orders}'");
+        if (list.getValue().size() > MAX_ROUTES)
+            throw error(node, "there are more than " + MAX_ROUTES + " routes", "divide them among several bridges");
+        List<Route> routes = new ArrayList<>();
+        for (Node item : list.getValue()) {
+            Route route = route(item);
+            checkRejected(route, route, item);
+            for (Route earlier : routes) {
+                if (earlier.address().equals(route.address())) {
+                    String conflict = earlier.isInbound() == route.isInbound() ? "share a target" : "form a loop";
+                    throw error(item, "the routes '" + earlier + "' and '" + route + "' " + conflict, "remove one");
+                }
+                checkRejected(route, earlier, item);
+                checkRejected(earlier, route, item);
+            }
+            routes.add(route);
+        }
+        return List.copyOf(routes);
+    }
+
+    private void checkRejected(Route rejecting, Route other, Node node) {
+        if (other.address().equals(rejecting.rejected()))
+            throw error(node, "the rejected queue of '" + rejecting + "' has a route itself", "name another queue");
+    }
+
+    private Route route(Node node) {
+        Section route = new Section("a route", node, "in", "out", "rejected");
+        if (route.has("in") == route.has("out"))
+            throw error(node, "a route needs either in or out", "write one, such as 'in: queue://orders'");
+        Address rejected = route.has("rejected") ? route.address("rejected") : null;
+        if (rejected != null && rejected.isTopic()) throw error(node, "rejected is a topic", "name a queue");
+        return new Route(route.has("in"), route.address(route.has("in") ? "in" : "out"), rejected);
+    }
+
+    private String scalar(String name, Node node) {
+        if (!(node instanceof ScalarNode scalar)) throw error(node, name + " is not a single value", "write one");
+        String text = scalar.getValue().strip();
+        if (YamlFile.isNothing(node) || text.isEmpty()) throw error(node, name + " has no value", "write one");
+        if (text.length() > MAX_VALUE_CHARS)
+            throw error(node, name + " is longer than " + MAX_VALUE_CHARS + " characters", "shorten it");
+        return text;
+    }
+
+    private Path resolve(String path, Node node) {
+        try {
+            return file.toAbsolutePath().resolveSibling(path);
+        } catch (InvalidPathException e) {
+            throw error(node, "the path is invalid: " + e.getReason(), "correct it");
+        }
+    }
+
+    private ConfigException error(Node node, String problem, String remedy) {
+        return new ConfigException(YamlFile.origin(file, node.getStartMark()) + ": " + problem + ". Remedy: " + remedy);
+    }
+
+    /** A mapping with known keys. */
+    private final class Section {
+        private final String name;
+        private final Node node;
+        private final Map<String, Node> values = new HashMap<>();
+
+        Section(String name, Node node, String... keys) {
+            this.name = name;
+            this.node = node;
+            String remedy = "use the keys " + String.join(", ", keys);
+            if (!(node instanceof MappingNode mapping))
+                throw error(node, name + " must consist of 'key: value' pairs", remedy);
+            for (NodeTuple pair : mapping.getValue()) {
+                String key = scalar("a key", pair.getKeyNode());
+                if (!List.of(keys).contains(key)) {
+                    // In braces, the part of an unquoted URL after a comma becomes a key.
+                    throw key.matches("[\\w.<-]{1,40}") && !YamlFile.isNothing(pair.getValueNode())
+                            ? error(pair.getKeyNode(), name + " has the unknown key '" + key + "'", remedy)
+                            : error(
+                                    pair.getKeyNode(),
+                                    name + " has an unknown key",
+                                    remedy + ", and quote values with commas");
+                }
+                if (values.put(key, pair.getValueNode()) != null)
+                    throw error(pair.getKeyNode(), name + " has '" + key + "' twice", "remove one");
+            }
+        }
+
+        boolean has(String key) {
+            return values.containsKey(key);
+        }
+
+        Node get(String key) {
+            Node value = values.get(key);
+            if (value == null) throw error(node, name + " has no '" + key + "'", "add it");
+            return value;
+        }
+
+        String text(String key) {
+            String text = scalar(key, get(key));
+            if (text.contains("${")) throw error(get(key), key + " contains a placeholder", "write the value out");
+            return text;
+        }
+
+        Path path(String key) {
+            return resolve(text(key), get(key));
+        }
+
+        Address address(String key) {
+            String remedy = "write queue://NAME or topic://NAME, without wildcards, lists or options";
+            Address address;
+            try {
+                address = Address.parse(text(key));
+            } catch (AdminException e) {
+                throw error(get(key), key + " is invalid: " + e.getMessage(), remedy);
+            }
+            if (NOT_ONE_DESTINATION.matcher(address.name()).find())
+                throw error(get(key), "'" + text(key) + "' is not the name of one destination", remedy);
+            return address;
+        }
+    }
+}

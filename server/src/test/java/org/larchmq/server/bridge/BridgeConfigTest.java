@@ -1,0 +1,71 @@
+package org.larchmq.server.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.server.config.ConfigException;
+import org.larchmq.server.monitor.Address;
+
+class BridgeConfigTest {
+    private static final String EXAMPLE = """
+            remote: {classpath: artemis-client/*, jndi: old.properties, user: move, passwordFile: old.pw}
+            local: {url: "failover:(tls://a,tls://b)", user: bridge, passwordFile: new.pw}
+            routes:
+              - {in: queue://orders, rejected: orders.rejected}
+              - {out: queue://replies}
+            """;
+
+    @TempDir
+    Path directory;
+
+    private BridgeConfig read(String text) throws IOException {
+        return BridgeConfig.read(Files.writeString(directory.resolve("bridge.yaml"), text));
+    }
+
+    @Test
+    void pathsAreRelativeToTheFile() throws IOException {
+        BridgeConfig config = read(EXAMPLE);
+
+        assertThat(config.remote())
+                .isEqualTo(new BridgeConfig.Remote(
+                        List.of(new BridgeConfig.ClassPathEntry(directory.resolve("artemis-client"), true)),
+                        directory.resolve("old.properties"),
+                        new BridgeConfig.Login("move", directory.resolve("old.pw"))));
+        assertThat(config.routes())
+                .containsExactly(
+                        new BridgeConfig.Route(true, Address.parse("orders"), Address.parse("orders.rejected")),
+                        new BridgeConfig.Route(false, Address.parse("replies"), null));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            out: queue://replies | out: orders | 5 | form a loop
+            out: queue://replies | in: orders | 5 | share a target
+            out: queue://replies | in: orders.rejected | 5 | has a route itself
+            orders.rejected | orders | 4 | has a route itself
+            orders.rejected | topic://bad | 4 | rejected is a topic
+            out: queue://replies | in: a, out: b | 5 | either in or out
+            out: queue://replies | in: a, in: b | 5 | twice
+            queue://replies | topic://prices.> | 5 | one destination
+            queue://replies | prices::audit | 5 | one destination
+            queue://replies | Topic://prices | 5 | one destination
+            passwordFile: old.pw | password: s3cret | 1 | unknown key 'password'
+            user: move, | '' | 1 | has no 'user'
+            user: move | user: "${USER}" | 1 | placeholder
+            "failover:(tls://a,tls://b)" | failover:(tls://a,tls://u:s3cret@b) | 2 | quote values
+            """)
+    void aMistakeIsReportedWithItsLine(String right, String wrong, int line, String problem) {
+        assertThatThrownBy(() -> read(EXAMPLE.replace(right, wrong)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("bridge.yaml:" + line, problem, "Remedy")
+                .hasMessageNotContaining("s3cret");
+    }
+}
