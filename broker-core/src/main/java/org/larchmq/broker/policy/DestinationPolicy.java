@@ -42,6 +42,9 @@ public final class DestinationPolicy {
     private static final Effective ONE_QUEUE =
             new Effective(DestinationSettings.ROCKETMQ_QUEUES, "1", "fixed for retry and dead-letter topics");
 
+    private static final Set<DestinationSetting<?>> ONLY_FOR_QUEUES = Set.of(
+            DestinationSettings.EXCLUSIVE, DestinationSettings.LAST_VALUE_KEY, DestinationSettings.LAST_VALUE_MAX_KEYS);
+
     private final BrokerSettings.Destinations configured;
     private final RunTimeSettings runTime;
     private final RuleIndex configuredRules;
@@ -123,6 +126,8 @@ public final class DestinationPolicy {
         }
         if (setting == ONE_QUEUE.setting && GroupTopicNames.isGroupTopic(pattern.name()) && !value.equals(1))
             return Optional.of(prefix + "a retry or dead-letter topic has one queue");
+        if (pattern.isTopic() && ONLY_FOR_QUEUES.contains(setting) && !value.equals(setting.read(setting.defaultText())))
+            return Optional.of(prefix + "it applies only to queues. Send these messages to a queue");
         if (pattern.isTopic()) return Optional.empty();
         if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
             return Optional.of(

@@ -82,6 +82,33 @@ public final class DestinationSettings {
                     + " administrator intervenes.",
             text -> choice(text, "deadLetter", Exhausted.DEAD_LETTER, "park", Exhausted.PARK),
             value -> value == Exhausted.PARK ? "park" : "deadLetter"));
+    public static final DestinationSetting<Boolean> EXCLUSIVE = add(new DestinationSetting<>(
+            "consumers.exclusive",
+            "false",
+            "true: a queue delivers only to its oldest consumer, in order; the others stand by.",
+            TextValues::bool));
+
+    public static final DestinationSetting<Optional<String>> LAST_VALUE_KEY = add(new DestinationSetting<>(
+            "lastValue.key",
+            "none",
+            "Name of a message property. A queue keeps only the newest message for each of its values.",
+            text -> isNone(text) ? Optional.empty() : Optional.of(propertyName(text)),
+            value -> value.orElse("none")));
+
+    public static final DestinationSetting<Integer> LAST_VALUE_MAX_KEYS = add(new DestinationSetting<>(
+            "lastValue.maxKeys",
+            "100000",
+            "How many keys a last-value queue tracks. It keeps all messages of further keys, and logs a warning.",
+            text -> wholeNumber(text, 1, 10_000_000),
+            String::valueOf));
+
+    public static final DestinationSetting<Long> DELETE_UNUSED_AFTER = add(new DestinationSetting<>(
+            "deleteUnusedAfter",
+            "none",
+            "Deletes a destination that has been empty and unused for this long, for example 10min.",
+            text -> isNone(text) ? NO_LIMIT : positive(Units.durationMillis(text)),
+            value -> value == NO_LIMIT ? "none" : Units.duration(value)));
+
     public static final DestinationSetting<Integer> MAX_DELIVERIES = add(new DestinationSetting<>(
             "redelivery.maxDeliveries",
             "10",
@@ -255,6 +282,13 @@ public final class DestinationSettings {
         List<String> names = Stream.of(text.split(",", -1)).map(String::strip).toList();
         if (text.length() <= 8192 && names.stream().allMatch(name -> name.matches("[%|\\w.-]+"))) return names;
         throw new IllegalArgumentException("must be none, or at most 8,192 characters of group names and commas");
+    }
+
+    private static String propertyName(String text) {
+        if (text.matches("JMS(?![X_]).*"))
+            throw new IllegalArgumentException("must name a property, not a header; copy the header to a property");
+        if (text.matches("(?!(?i:true|false)$)[^\\s\\p{Cc},'\"]{1,255}")) return text;
+        throw new IllegalArgumentException("must be none, or the name of one message property, such as _AMQ_LVQ_NAME");
     }
 
     private static String queueName(String text) {
