@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the slots for one session's messages that have no key; see {@link MessageSlots}. The session keeps one slot per
@@ -31,6 +32,11 @@ public final class SessionSlots<E extends Exception> {
         boolean isReachable(String shard) throws E;
     }
 
+    /** Tells whether a destination has {@code ordering: none}, if need be by asking a reachable shard. */
+    public interface Ordering<E extends Exception> {
+        boolean isUnordered(String shard) throws E;
+    }
+
     /** @param turns numbers the sessions; it is asked on first use, so that sessions that only receive take no turn */
     public SessionSlots(IntSupplier turns, Reachability<E> shards) {
         this.turns = turns;
@@ -51,9 +57,15 @@ public final class SessionSlots<E extends Exception> {
         return reachableSlot(route, turn(), preferredSlot());
     }
 
-    /** Like {@link #reachableSlot(Route)}, for a message that need not wait for its own slot because its destination is unordered. */
-    public int substitute(Route route, int slot) throws E {
-        return reachableSlot(route, slot, slot);
+    /**
+     * Returns the shard for a message whose slot is sealed or has an unreachable owner. That is another one only if the destination is
+     * unordered and the message has no deduplication id, since each shard deduplicates by itself. Null stands for the sealed slot.
+     */
+    public @Nullable String substitute(Route route, int slot, boolean hasDeduplicationId, Ordering<E> ordering)
+            throws E {
+        String other =
+                hasDeduplicationId || !route.isPartitioned() ? null : route.owner(reachableSlot(route, slot, slot));
+        return other != null && shards.isReachable(other) && ordering.isUnordered(other) ? other : route.owner(slot);
     }
 
     private int reachableSlot(Route route, int choice, int from) throws E {

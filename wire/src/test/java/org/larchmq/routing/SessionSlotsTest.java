@@ -54,9 +54,11 @@ class SessionSlotsTest {
         down.add(route.owner(slot));
         assertThat(session.slot("q", route)).isEqualTo(slot);
         assertThat(route.owner(session.slot("other", route))).isNotIn(down);
-        assertThat(route.owner(session.substitute(route, slot))).isNotIn(down);
+        assertThat(session.substitute(route, slot, false, shard -> true)).isNotIn(down);
+        assertThat(session.substitute(route, slot, true, shard -> true)).isIn(down);
+        assertThat(session.substitute(route, slot, false, shard -> false)).isIn(down);
         down.addAll(route.owners());
-        assertThat(session.substitute(route, slot)).isEqualTo(slot);
+        assertThat(session.substitute(route, slot, false, shard -> true)).isEqualTo(route.owner(slot));
     }
 
     @Test

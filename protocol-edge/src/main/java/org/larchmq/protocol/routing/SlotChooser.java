@@ -42,9 +42,8 @@ final class SlotChooser {
         int slot = isUnordered ? keys.ignoringQueueNumber(message) : orderedSlot(isTopic, destination, message);
         if (slot == MessageSlots.NONE) slot = sessionSlots.slot(destination, route);
         String owner = route.owner(slot);
-        if (!isUnordered || (owner != null && links.isReachable(owner))) return owner;
-        // each shard deduplicates by itself
-        return deduplicationIds.read(message) != null ? owner : route.owner(sessionSlots.substitute(route, slot));
+        if (owner != null && links.isReachable(owner)) return owner;
+        return sessionSlots.substitute(route, slot, deduplicationIds.read(message) != null, shard -> isUnordered);
     }
 
     /** A resend with another queue number goes to the slot of its original; see {@link ResendSlots}. */

@@ -2,11 +2,13 @@ package org.larchmq.server.operation;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Wildcards;
@@ -14,6 +16,7 @@ import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.routing.MessageSlots;
 import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
+import org.larchmq.routing.SessionSlots;
 import org.larchmq.routing.Slots;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -45,16 +48,14 @@ final class ShardedSends {
         }
     }
 
-    /** A message without a key avoids an unreachable owner if its destination is unordered. */
     private static String recipient(ShardCall shards, Address to, MessageRef message) {
         String owner = owner(shards.routes(), to.name(), message);
         Route route = shards.routes().route(to.name());
-        if (!route.isPartitioned() || shards.isReachable(owner)) return owner;
-        if (new MessageSlots().of(message) != MessageSlots.NONE || !isUnordered(shards, to)) return owner;
-        return route.owners().stream()
-                .filter(other -> route.slotOf(other, 0) >= 0 && shards.isReachable(other))
-                .findFirst()
-                .orElse(owner);
+        if (shards.isReachable(owner)) return owner;
+        boolean hasDeduplicationId = new DeduplicationId().read(message) != null;
+        String other = new SessionSlots<RuntimeException>(() -> 0, shards::isReachable)
+                .substitute(route, slot(to.name(), message), hasDeduplicationId, shard -> isUnordered(shards, to));
+        return Objects.requireNonNullElse(other, owner);
     }
 
     private static boolean isUnordered(ShardCall shards, Address address) {
@@ -120,9 +121,13 @@ final class ShardedSends {
     }
 
     /** As in the client, messages without a key share one slot, so that they stay in order. */
-    private static String owner(Routes routes, String name, MessageRef message) {
+    private static int slot(String name, MessageRef message) {
         int slot = new MessageSlots().of(message);
-        String owner = routes.route(name).owner(slot == MessageSlots.NONE ? Slots.of(name) : slot);
+        return slot == MessageSlots.NONE ? Slots.of(name) : slot;
+    }
+
+    private static String owner(Routes routes, String name, MessageRef message) {
+        String owner = routes.route(name).owner(slot(name, message));
         if (owner != null) return owner;
         throw AdminError.NOT_READY.because(
                 "'" + name + "' is moving to another shard",

@@ -478,6 +478,7 @@ class ShardedOperationsTest {
         assertThat(exits(ExitCodes.FAILED, "message send", keyless, "hello")).contains("shard c");
         exits(ExitCodes.PARTLY, "destination set", keyless, "ordering", "none");
         run("message send", keyless, "hello");
+        run("message send", keyless, "hello", "--properties", "JMSXGroupID=" + keyless);
         // an ID that equals the name has the same slot
         exits(ExitCodes.FAILED, "message send", keyless, "hello", "--properties", "JMS_LARCH_DEDUP_ID=" + keyless);
 

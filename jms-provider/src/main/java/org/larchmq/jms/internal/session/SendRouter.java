@@ -104,11 +104,9 @@ final class SendRouter {
     @Nullable
     String shard(Resolved to, int slot, Message message) throws JMSException {
         String owner = to.route.owner(slot);
-        if (owner == null || shards.isReachable(owner) || !to.route.isPartitioned()) return owner;
+        if (owner == null || shards.isReachable(owner)) return owner;
         boolean hasDeduplicationId = keySlot(null, message) != MessageSlots.NONE;
-        if (hasDeduplicationId) return owner; // each shard deduplicates by itself
-        String other = to.route.owner(slots.substitute(to.route, slot));
-        return other != null && shards.isReachable(other) && isUnordered(to, other) ? other : owner;
+        return slots.substitute(to.route, slot, hasDeduplicationId, other -> isUnordered(to, other));
     }
 
     private boolean isUnordered(Resolved to, String shard) throws JMSException {
