@@ -606,10 +606,12 @@ class ShardRoutingTest {
         send(idle, queue, 0, 24);
         int onMain = (int) backlog("main", "keyed.outage");
         List<Integer> received = new ArrayList<>();
+        Queue quiet = idle.createQueue("keyed.quiet");
+        JMSConsumer survivor = qpid("b", "").createConsumer(quiet);
         JMSConsumer consumer;
         CompletableFuture<Void> waiting;
         try (RawClient attached = new RawClient(port("b")).open()) {
-            attached.send(RawClient.receiver(0, "keyed.outage"));
+            attached.send(RawClient.receiver(0, "topic://keyed.outage")); // it would miss messages
             attached.expect(Attach.class);
             cluster.stop("main");
             assertThat(attached.expect(Close.class).getError().getDescription())
@@ -624,5 +626,7 @@ class ShardRoutingTest {
         waiting.join();
         received.addAll(receive(consumer, 24 + onMain));
         assertOnceAndInGroupOrder(received, 0, 48);
+        send(idle, quiet, 0, 24);
+        assertOnceAndInGroupOrder(receive(survivor, 24), 0, 24);
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.routing.Routes;
 
@@ -27,7 +28,7 @@ final class Attachments {
         /** A round has ended, and the consumer is open. */
         void attached();
 
-        /** The shard has left the source's readers. */
+        /** The shard has left the source's readers, or is lost. */
         void detach(Partition partition);
     }
 
@@ -74,6 +75,17 @@ final class Attachments {
                 && !missingAtOpen.containsAll(missing());
     }
 
+    /** An unshared subscription is not, because the shard may still count the lost session as its consumer. */
+    boolean isResumable() {
+        return request.source().kind() == DestinationKind.QUEUE
+                || (request.terms().durable() && request.terms().shared());
+    }
+
+    /** The next round attaches to the shard again. */
+    void lost(Partition partition) {
+        if (attached.remove(partition.link.shard(), partition)) listener.detach(partition);
+    }
+
     private List<String> readers() {
         return links.routes().readers(request.source().kind(), request.source().name());
     }
@@ -94,6 +106,7 @@ final class Attachments {
         Answers.gather(missing, this::attach, answers -> {
             isBusy = false;
             if (isClosed) return;
+            if (!missing().isEmpty()) links.retryLater(); // also for a shard that was lost during the round
             if (routes != links.routes()) reconcile();
             else evaluate(answers);
             if (isOpen()) listener.attached();
@@ -111,7 +124,9 @@ final class Attachments {
                 false,
                 false);
         attaching.add(partition);
-        partition.link.request((broker, id) -> broker.consume(id, own), answer -> {
+        partition.link.query((broker, id) -> broker.consume(id, own), given -> {
+            // the link can be lost between its answer and this task
+            Answer answer = given instanceof Answer.Refused ? given : partition.link.failureOr(given);
             attaching.remove(partition);
             if (answer instanceof Answer.Refused) partition.link.unregister(partition.id);
             else if (!isClosed) attached.put(shard, partition);
@@ -135,7 +150,6 @@ final class Attachments {
                 fail(refused);
                 return;
             }
-            links.retryLater();
             if (refused.code() == ErrorCode.SUBSCRIPTION_UNKNOWN) blocking = refused;
             else if (blocking == null && (attached.isEmpty() || refused.code() == ErrorCode.STALE_ROUTE))
                 blocking = refused;

@@ -11,6 +11,13 @@ final class Partition implements ShardLink.Receiver {
         void deliver(Partition from, ShardDelivery delivery);
 
         void ended(Answer.Refused why);
+
+        /** See {@link ShardLink.Receiver#isResumable}. */
+        default boolean isResumable() {
+            return false;
+        }
+
+        default void lost(Partition partition) {}
     }
 
     final ShardLink link;
@@ -42,6 +49,16 @@ final class Partition implements ShardLink.Receiver {
         listener.ended(why);
     }
 
+    @Override
+    public boolean isResumable() {
+        return listener.isResumable();
+    }
+
+    @Override
+    public void lost() {
+        listener.lost(this);
+    }
+
     boolean hasCredit() {
         return creditMessages > 0;
     }
@@ -58,7 +75,7 @@ final class Partition implements ShardLink.Receiver {
 
     /** No credit may be granted before the answer. */
     void drain(boolean takesCreditBack, Consumer<Answer> done) {
-        link.request((broker, requestId) -> broker.drain(requestId, id, takesCreditBack), answer -> {
+        link.query((broker, requestId) -> broker.drain(requestId, id, takesCreditBack), answer -> {
             if (takesCreditBack) {
                 creditMessages = 0;
                 creditBytes = 0;

@@ -210,6 +210,16 @@ final class RoutedConsumer implements Attachments.Listener {
         host.consumerEnded(id, why.code(), why.why());
     }
 
+    @Override
+    public boolean isResumable() {
+        return attachments.isResumable();
+    }
+
+    @Override
+    public void lost(Partition partition) {
+        attachments.lost(partition);
+    }
+
     void close(long lastSeen, Consumer<Answer> done) {
         Answers.all(attachments.close(), (partition, then) -> close(partition, lastSeen, then), done);
     }

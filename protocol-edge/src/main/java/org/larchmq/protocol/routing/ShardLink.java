@@ -39,6 +39,14 @@ final class ShardLink implements SessionOutput {
         void deliver(ShardDelivery delivery);
 
         void ended(Answer.Refused why);
+
+        /** Whether it can attach again after the loss of the link, and misses nothing. */
+        default boolean isResumable() {
+            return false;
+        }
+
+        /** The link of a resumable receiver is lost. */
+        default void lost() {}
     }
 
     /** A send that may take several steps. */
@@ -100,13 +108,20 @@ final class ShardLink implements SessionOutput {
         return failure == null && (connection == null || connection.isOpen());
     }
 
+    Answer failureOr(Answer answer) {
+        return failure != null ? failure : answer;
+    }
+
     boolean isClosed() {
         return failure != null;
     }
 
     /** Whether losing the link would leave an outcome unknown, or end a consumer. */
     boolean isBusy() {
-        return requests.size() > queries.size() || !sends.isEmpty() || !receivers.isEmpty() || !outbox.isEmpty();
+        return requests.size() > queries.size()
+                || !sends.isEmpty()
+                || !receivers.values().stream().allMatch(Receiver::isResumable)
+                || !outbox.isEmpty();
     }
 
     // ---- to the shard
@@ -197,6 +212,10 @@ final class ShardLink implements SessionOutput {
     /** Refuses the pending requests, which the shard has not seen or which no longer matter. */
     void refusePending(Answer.Refused why) {
         for (int id : List.copyOf(requests.keySet())) answered(id, why);
+    }
+
+    void dropReceivers() {
+        List.copyOf(receivers.values()).forEach(Receiver::lost);
     }
 
     void end() {

@@ -147,6 +147,7 @@ final class ShardLinks {
         } else if (wasOpen && (link.isBusy() || listener.dependsOn(link))) {
             host.close(ErrorCode.NOT_LEADER, why.why() + "; connect again");
         } else {
+            link.dropReceivers();
             link.refusePending(why);
             retryLater();
         }

@@ -135,6 +135,19 @@ class RouterFailureTest {
         assertThat(drain("b.q")).containsExactly(1L, 2L, 3L);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CUT", "CRASH"})
+    void aConsumerSurvivesAShardOfWhichItHoldsNothing(Fault fault) {
+        SimulatedProxy reader = new SimulatedProxy(shards, "main");
+        reader.consume("b.q");
+        inject(reader, fault, "b");
+        store(new SimulatedProxy(shards, "main"), 1, 0, "b.q");
+        reader.runUntil(() -> reader.isClosed() || !reader.received.isEmpty());
+        assertThat(reader.received).containsExactly(1L);
+        inject(reader, fault, "b");
+        reader.runUntil(reader::isClosed); // its acknowledgement could no longer take effect
+    }
+
     @Test
     void aSendToAShardThatStaysDownIsRefusedWithoutDelayingOthers() {
         SimulatedProxy proxy = new SimulatedProxy(shards, "main");
