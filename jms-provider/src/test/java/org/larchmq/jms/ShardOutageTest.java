@@ -311,6 +311,11 @@ class ShardOutageTest {
                 assertThat(found.messages()).hasSize(1);
                 assertThat(found.missingShards()).containsExactly(lost);
                 Schedule schedule = extensions.schedule();
+                Schedule.PartialPage page = schedule.listOnReachableShards(Schedule.Filter.ALL, "");
+                assertThat(page.messages())
+                        .extracting(Schedule.Waiting::messageId)
+                        .contains(scheduled);
+                assertThat(page.missingShards()).containsExactly(lost);
                 var filter = new Schedule.Filter(up.toString(), null, null);
                 int waiting = schedule.list(filter, "").messages().size();
                 assertThat(schedule.cancel(scheduled)).isEqualTo(Schedule.Answer.CANCELLED);

@@ -131,7 +131,8 @@ public final class LarchExtensions {
                 (shard, command) -> with(access -> access.administer(shard, command)),
                 destination -> with(access -> destination == null
                         ? access.reachableFirst()
-                        : access.routes().readers(destination.kind(), destination.name())));
+                        : access.routes().readers(destination.kind(), destination.name())),
+                () -> with(ExtensionAccess::reachable));
     }
 
     /** Prepares a replay of the retained messages of a queue. */

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.routing.Routes;
 
 /**
  * Messages whose delivery time has not come: cancelled, moved and listed. An answer is as durable as a message that was sent,
@@ -25,6 +28,7 @@ public final class Schedule {
 
     private final Asker asker;
     private final Function<LarchDestination, List<String>> shards;
+    private final Supplier<List<String>> reachable;
 
     /** Sends an administrative command, and returns the answer: lines of {@code name=value} with tabs between them. */
     interface Asker {
@@ -32,7 +36,8 @@ public final class Schedule {
     }
 
     /** @param shards gives the shards of a destination; for null all, the reachable ones first */
-    Schedule(Asker asker, Function<LarchDestination, List<String>> shards) {
+    Schedule(Asker asker, Function<LarchDestination, List<String>> shards, Supplier<List<String>> reachable) {
+        this.reachable = reachable;
         this.shards = shards;
         this.asker = asker;
     }
@@ -143,6 +148,22 @@ public final class Schedule {
     /** Lists messages page by page. @param after empty for the first page, then what the page before has said as next */
     public Page list(Filter filter, String after) {
         return ScheduleMerge.page(shards.apply(filter.target()), after, (shard, token) -> list(shard, filter, token));
+    }
+
+    /** A page that lacks the messages of some shards, unless {@code missingShards} is empty. */
+    public record PartialPage(List<Waiting> messages, String next, List<String> missingShards) {}
+
+    /**
+     * Like {@link #list(Filter, String)}, but skips and names the shards that are down, as {@code larchmq schedule list} does. A shard
+     * that one page names is missing from the following ones too.
+     */
+    public PartialPage listOnReachableShards(Filter filter, String after) {
+        Map<Boolean, List<String>> isUp =
+                shards.apply(filter.target()).stream().collect(Collectors.partitioningBy(reachable.get()::contains));
+        if (!after.isEmpty() && !after.startsWith(";") && isUp.get(false).contains(Routes.MAIN))
+            return new PartialPage(List.of(), "", isUp.get(false)); // only main was being listed
+        Page page = ScheduleMerge.page(isUp.get(true), after, (shard, token) -> list(shard, filter, token));
+        return new PartialPage(page.messages(), page.next(), isUp.get(false));
     }
 
     private Page list(String shard, Filter filter, String after) {
