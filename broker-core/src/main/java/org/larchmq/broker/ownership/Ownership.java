@@ -116,9 +116,10 @@ public final class Ownership {
                 && !order.reversed().contains(rule);
     }
 
-    /** Whether an operation that visits a destination's shards in turn could miss messages that are moving between them. */
+    /** Whether an operation that visits a destination's shards in turn could miss messages that are moving between them. An empty name stands for all. */
     public boolean isMoving(DestinationKind kind, String name) {
         MoveOrder order = move();
+        if (name.isEmpty()) return order != null;
         return order != null
                 && (RulePatterns.covers(order.pattern(), name)
                         || (kind.isTopic()

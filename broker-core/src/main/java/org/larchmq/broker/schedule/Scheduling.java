@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Permission;
@@ -51,11 +52,17 @@ public final class Scheduling {
     private final Foundation shard;
     private final Schedule schedule;
     private final Guard guard;
+    private BiPredicate<DestinationKind, String> isMoving = (kind, name) -> false;
 
     public Scheduling(Foundation shard, Guard guard) {
         this.guard = guard;
         this.shard = shard;
         this.schedule = shard.state().schedule();
+    }
+
+    /** Sets the test for destinations whose messages are moving between shards. */
+    public void refuseWhileMoving(BiPredicate<DestinationKind, String> test) {
+        isMoving = test;
     }
 
     /** Answers a request when what it has changed is committed. */
@@ -216,6 +223,12 @@ public final class Scheduling {
     }
 
     private Answer cancelAll(Client client, CancelAll request) {
+        if (isMoving.test(kindOf(request.filter()), request.filter().destination())) {
+            return new Answer.Refused(
+                    ErrorCode.ILLEGAL_STATE,
+                    "messages are moving between shards, so cancelling by a filter could miss some; repeat it when"
+                            + " 'larchmq move show' reports no move");
+        }
         Page page = page(request.filter(), request.after());
         if (!request.isDryRun() && !page.found.isEmpty()) {
             cancelPlaces(page.found);

@@ -71,10 +71,19 @@ record ShardCall(Call call, Routes routes) {
                         + "' on a broker of shard 'main'");
     }
 
+    /** Whether the operation works on destinations. If the call names none, it covers all. */
+    boolean takesDestination() {
+        return call.operation().parameters().stream().anyMatch(ShardCall::isDestination);
+    }
+
+    private static boolean isDestination(Parameter<?> parameter) {
+        return Set.of("queue", "destination").contains(parameter.name());
+    }
+
     /** The destination that the call names. */
     Optional<Address> destination() {
         for (Parameter<?> parameter : call.operation().parameters()) {
-            if (!Set.of("queue", "destination").contains(parameter.name())) continue;
+            if (!isDestination(parameter)) continue;
             Object value = call.get(parameter);
             if ((value instanceof Optional<?> optional ? optional.orElse(null) : value) instanceof Address address)
                 return Optional.of(address);

@@ -4,9 +4,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.routing.Routes;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -29,7 +31,7 @@ final class ShardedChanges {
         Call call = shards.call();
         Collection<String> holders = shards.holders();
         if (holders.size() > 1 && call.operation().effect() == Operation.Effect.DESTROYS) {
-            shards.destination().ifPresent(address -> requireNotMoving(call, address));
+            if (shards.takesDestination()) requireNotMoving(call, shards.destination());
             ShardAnswers dryRun = shards.ask(holders, shard -> Map.of(Parameter.DRY_RUN.name(), true))
                     .requireAll();
             Map<String, Object> expected = combine(dryRun);
@@ -49,10 +51,13 @@ final class ShardedChanges {
         }
     }
 
-    private static void requireNotMoving(Call call, Address address) {
-        if (!call.read(shard -> shard.moves().isMoving(address.kind(), address.name()))) return;
+    private static void requireNotMoving(Call call, Optional<Address> destination) {
+        DestinationKind kind = destination.map(Address::kind).orElse(DestinationKind.QUEUE);
+        String name = destination.map(Address::name).orElse("");
+        if (!call.read(shard -> shard.moves().isMoving(kind, name))) return;
         throw AdminError.CONFLICT.because(
-                "the messages of " + address + " are moving between shards, so the command could miss some",
+                destination.map(address -> "the messages of " + address).orElse("messages")
+                        + " are moving between shards, so the command could miss some",
                 "repeat it when 'larchmq move show' reports no move, or use --shard for what one shard has now");
     }
 

@@ -326,8 +326,14 @@ class ShardedAnswersTest {
             assertThat(run(ExitCodes.CONFLICT, "sql", "SELECT COUNT(*) FROM messages")
                             .err())
                     .contains("moving from shard main");
-            for (String change : List.of("destination purge moving --yes", "seek moving --to beginning --yes"))
+            for (String change : List.of(
+                    "destination purge moving --yes",
+                    "seek moving --to beginning --yes",
+                    "schedule cancel --yes --from 2100-01-01T00:00:00Z"))
                 assertThat(run(ExitCodes.CONFLICT, change).err()).contains("are moving between shards");
+            var filter = new Schedule.Filter("queue://moving", null, null);
+            assertThatThrownBy(() -> LarchExtensions.of(shop.context).schedule().cancelAll(filter, false))
+                    .hasMessageContaining("are moving between shards");
             assertThat(export("far")).hasSize(5);
             b.call("move stop");
             assertThat(waiting).succeedsWithin(PATIENCE).asString().contains("'larchmq move stop' ended the move");
