@@ -334,11 +334,18 @@ public final class Redeliveries {
     }
 
     private void recovered(Subscription subscription, int priority) {
-        long now = dispatcher.clock().currentTimeMillis();
-        subscription.logged(priority).backOffs().forEach((offset, readyAt) -> {
-            if (readyAt <= now) return;
-            dispatcher.feed(subscription).hasWaited(priority, offset, dispatcher.monotonicMillis() + readyAt - now);
-        });
+        subscription
+                .logged(priority)
+                .backOffs()
+                .forEach((offset, readyAt) -> resumeDelay(dispatcher, subscription, priority, offset, readyAt));
+    }
+
+    /** Holds back a message until the end of a redelivery delay that the log already has. */
+    public static void resumeDelay(
+            Dispatcher dispatcher, Subscription subscription, int priority, long offset, long readyAtMillis) {
+        long leftMillis = readyAtMillis - dispatcher.clock().currentTimeMillis();
+        if (leftMillis > 0)
+            dispatcher.feed(subscription).hasWaited(priority, offset, dispatcher.monotonicMillis() + leftMillis);
     }
 
     private void makeReadyAfter(long delay, Subscription subscription, int priority, long offset, boolean inMemory) {

@@ -24,7 +24,7 @@ public sealed interface MoveEntry extends Entry {
                     116,
                     "MESSAGE_ARRIVING",
                     "source name, batchId 8, index 4, destinationId 4, queueOffset 8 (-2 delayed), producerId 8, sequence 8, retained 1;"
-                            + " recipients 4, per recipient: subscriptionId 4, attempts 4, redelivered 1. It counts only if the next entry stores"
+                            + " recipients 4, per recipient: subscriptionId 4, attempts 4, redelivered 1, readyAt 8. It counts only if the next entry stores"
                             + " this message, which is then settled for all other subscriptions",
                     MessageArriving::decode)
             .since(FeatureLevel.V3);
@@ -34,7 +34,13 @@ public sealed interface MoveEntry extends Entry {
                     "destinationId 4, ids 4, fingerprint 16 each: another shard's deduplication ids join the window",
                     in -> new IdsMerged(in.getInt(), in.getList(Fingerprint::decode)))
             .since(FeatureLevel.V3);
-    List<EntryKind> KINDS = List.of(BATCH_REMOVED, BATCH_DELIVERED, MESSAGE_ARRIVING, IDS_MERGED);
+    EntryKind RANGE_EXTENDED = new EntryKind(
+                    119,
+                    "RANGE_EXTENDED",
+                    "destinationId 4, since 8: the retained range starts earlier, because an older partition's messages arrive",
+                    in -> new RangeExtended(in.getInt(), in.getLong()))
+            .since(FeatureLevel.V3);
+    List<EntryKind> KINDS = List.of(BATCH_REMOVED, BATCH_DELIVERED, MESSAGE_ARRIVING, IDS_MERGED, RANGE_EXTENDED);
 
     /** The part of a batch that goes to one shard. Its buffer wraps a whole array. */
     record EncodedParcel(String shard, ByteBuffer bytes) {
@@ -108,7 +114,7 @@ public sealed interface MoveEntry extends Entry {
     }
 
     /** A subscription in which an arriving message is pending. */
-    record Recipient(int subscriptionId, int attempts, boolean isRedelivered) {}
+    record Recipient(int subscriptionId, int attempts, boolean isRedelivered, long readyAtMillis) {}
 
     /** Takes effect together with the message in the next entry, so that a crash between the two changes nothing. */
     record MessageArriving(
@@ -131,7 +137,10 @@ public sealed interface MoveEntry extends Entry {
             out.putInt(destinationId).putLong(queueOffset).putLong(producerId).putLong(sequence);
             out.putByte(isRetained ? 1 : 0).putInt(recipients.size());
             for (Recipient each : recipients)
-                out.putInt(each.subscriptionId).putInt(each.attempts).putByte(each.isRedelivered ? 1 : 0);
+                out.putInt(each.subscriptionId)
+                        .putInt(each.attempts)
+                        .putByte(each.isRedelivered ? 1 : 0)
+                        .putLong(each.readyAtMillis);
         }
 
         public static MessageArriving decode(ByteReader in) {
@@ -142,7 +151,8 @@ public sealed interface MoveEntry extends Entry {
                     in.getLong(),
                     in.getLong(),
                     in.getByte() != 0,
-                    in.getList(each -> new Recipient(each.getInt(), each.getInt(), each.getByte() != 0)));
+                    in.getList(
+                            each -> new Recipient(each.getInt(), each.getInt(), each.getByte() != 0, each.getLong())));
         }
     }
 
@@ -156,6 +166,19 @@ public sealed interface MoveEntry extends Entry {
         @Override
         public void encode(ByteWriter out) {
             out.putInt(destinationId).putList(ids, Fingerprint::encode);
+        }
+    }
+
+    /** A destination takes over the earlier start of another partition's retained range. */
+    record RangeExtended(int destinationId, long sinceMillis) implements MoveEntry {
+        @Override
+        public EntryKind kind() {
+            return RANGE_EXTENDED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putInt(destinationId).putLong(sinceMillis);
         }
     }
 }

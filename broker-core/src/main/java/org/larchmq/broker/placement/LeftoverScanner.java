@@ -87,8 +87,10 @@ final class LeftoverScanner {
 
     /** Answers {@link ShardQuery.Kind#MOVABLE}. */
     void listMovable(ShardQuery query, Consumer<ShardReport> reply) {
+        Routes next = ownership.routes().with(query.proposed());
         reply.accept(ShardReport.ofObstacles(contents(state.destinations().stream()
-                .filter(each -> MoveTargets.mayHold(ownership.routes(), query.subject(), each))
+                .filter(each -> MoveTargets.mayHold(next, query.subject(), each)
+                        && MoveTargets.mayLeave(ownership.self(), next, each))
                 .toList())));
     }
 

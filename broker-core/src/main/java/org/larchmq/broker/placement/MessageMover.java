@@ -18,6 +18,7 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.sharding.ShardDirectory;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.routing.PlacementRule;
 
@@ -54,6 +55,15 @@ final class MessageMover {
 
     boolean isHeld(Subscription subscription) {
         return holds.isHeld(subscription);
+    }
+
+    /** See {@link DueSoonScan#defers}. */
+    boolean defers(Schedule.DelayedPlace place) {
+        return stage != null && stage.dueSoon.defers(place);
+    }
+
+    private boolean isReachable(String shard) {
+        return directory.leader(shard).isPresent();
     }
 
     /** Call it at the start, and whenever the metadata has changed. */
@@ -105,6 +115,7 @@ final class MessageMover {
         final MoveOrder order;
         final List<PlacementRule> changing;
         final MoveTargets targets;
+        final DueSoonScan dueSoon;
         private final SealedBacklog transactions;
         private List<Destination> undecided = List.of();
         private List<String> obstacles = List.of();
@@ -115,24 +126,21 @@ final class MessageMover {
             this.order = order;
             this.changing = order.changing(ownership.routes());
             this.targets = new MoveTargets(ownership, order, rooms.settings().policy());
+            this.dueSoon = new DueSoonScan(core, dispatcher, targets, MessageMover.this::isReachable);
             this.transactions = new SealedBacklog(core.state(), targets::movesBacklog);
         }
 
         void step() {
-            if (pass != null && pass.isFinished()) {
+            if (dueSoon.hasWork()) {
+                send(new MoveBatch(core, dispatcher, targets, MoveBatch.MAX_MESSAGES), 0, dueSoon::move);
+            } else if (pass != null && pass.isFinished()) {
                 finish(pass);
             } else if (isComplete && !targets.isBeforeSwitch()) {
                 stepAfter(IDLE_MILLIS);
             } else {
                 if (pass == null) {
                     undecided = transactions.undecided();
-                    pass = new MovePass(
-                            rooms,
-                            dispatcher,
-                            targets,
-                            holds,
-                            bookmarks,
-                            shard -> directory.leader(shard).isPresent());
+                    pass = new MovePass(rooms, dispatcher, targets, holds, bookmarks, MessageMover.this::isReachable);
                 }
                 moveBatch(pass);
             }
@@ -154,12 +162,15 @@ final class MessageMover {
             int size = rate == 0
                     ? MoveBatch.MAX_MESSAGES
                     : Math.max(1, Math.min(MoveBatch.MAX_MESSAGES, rate / BATCHES_PER_SECOND));
-            MoveBatch batch = new MoveBatch(core, dispatcher, targets, size);
-            Optional<Answer.Refused> refusal = Retries.attempt(() -> {
+            send(new MoveBatch(core, dispatcher, targets, size), rate, batch -> {
                 current.fill(batch);
                 batch.write();
                 current.serveStayingGroups();
             });
+        }
+
+        private void send(MoveBatch batch, int rate, Consumer<MoveBatch> write) {
+            Optional<Answer.Refused> refusal = Retries.attempt(() -> write.accept(batch));
             if (refusal.isPresent()) {
                 obstacles = List.of(refusal.get().why());
                 pass = null;

@@ -76,7 +76,10 @@ final class MoveBatch {
             Cursor cursor = message.isInMemory() ? each.inMemory(priority) : each.logged(priority);
             if (message.isFor(each))
                 recipients.add(new MovedMessage.Recipient(
-                        Partitions.key(each), cursor.attempts(row), cursor.deliveryCount(row) > 1));
+                        Partitions.key(each),
+                        cursor.attempts(row),
+                        cursor.deliveryCount(row) > 1,
+                        cursor.backOffs().readyAtMillis(row)));
         }
         boolean isExamined = row < core.state().deadLetters().nextRow(holder.id(), priority);
         add(taker, message, isRetained ? State.RETAINED : State.PENDING, recipients, isExamined);
@@ -125,7 +128,7 @@ final class MoveBatch {
                 DestinationRef.of(message.holder()),
                 state,
                 message.storedAtMillis(),
-                state == State.RETAINED ? message.holder().retention().sinceMillis() : 0,
+                state == State.RETAINED ? targets.rangeOf(message.holder()) : RetainedRange.NONE,
                 message.publisher(),
                 recipients,
                 history,

@@ -135,14 +135,28 @@ final class MoveCoordinator {
                         + "': a session's new messages without a JMSXGroupID can overtake its stored ones")
                 .distinct()
                 .forEach(warnings::add);
-        plan.rules.stream()
-                .flatMap(rule -> rule.route().takers().stream())
-                .distinct()
-                .filter(shard -> !shard.equals(ownership.self())
-                        && sharding.directory().leader(shard).isEmpty())
+        lostTakers(plan.rules)
                 .forEach(shard -> warnings.add("shard '" + shard + "' is unreachable, and the move waits for it"));
         warnings.add("moved messages get new RocketMQ offsets, so broadcasting and pull consumers read them again");
         return warnings;
+    }
+
+    private Stream<String> lostTakers(List<PlacementRule> rules) {
+        return rules.stream()
+                .flatMap(rule -> rule.route().takers().stream())
+                .distinct()
+                .filter(shard -> !shard.equals(ownership.self())
+                        && sharding.directory().leader(shard).isEmpty());
+    }
+
+    private List<String> outageRemedies(List<PlacementRule> changing) {
+        return lostTakers(changing)
+                .map(
+                        shard ->
+                                "partly moved queues and subscriptions deliver nothing from their old shards until shard '"
+                                        + shard
+                                        + "' is back; to go on without it, run 'larchmq move stop' and then 'larchmq placement release'")
+                .toList();
     }
 
     /** Leaves all slots where they are. */
@@ -226,7 +240,9 @@ final class MoveCoordinator {
             changes.checkPhase(
                     changing.get(0),
                     report -> then.accept(
-                            report.isClear() ? ShardReport.ofObstacles(List.of("the slots are switching")) : report));
+                            report.isClear()
+                                    ? ShardReport.ofObstacles(List.of("the slots are switching"))
+                                    : report.withRemedies(outageRemedies(changing))));
     }
 
     /** Call it at the start, and whenever the metadata has changed. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.ownership.MoveOrder;
+import org.larchmq.broker.retention.RetentionQuota;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
@@ -20,17 +21,20 @@ import org.larchmq.broker.state.Retention;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Units;
 import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
 
 /**
- * Estimates what a move would drop. {@code retention.size} and the limits of {@code drop-oldest} count per shard, so merged
- * partitions can exceed them.
+ * Estimates what a move would drop. {@code retention.size}, the limits of {@code drop-oldest} and the broker's bounds on retention
+ * count per shard, so the new owners can exceed them.
  */
 @NullMarked
 final class MoveForecast {
     private static final String SEPARATOR = "\0";
+    private static final String MAX_BYTES = "store.retentionMax";
+    private static final String MAX_MESSAGES = "store.retentionMaxMessages";
 
-    /** How much of a limit one partition uses. In a report, it is these fields with separators. */
+    /** How much of a limit one partition uses, or with an empty address the whole shard. In a report, it is these fields with separators. */
     private record Usage(String shard, String address, String setting, long used, long limit, long messages) {
         String encode() {
             return Stream.of(shard, address, setting, used, limit, messages)
@@ -49,18 +53,33 @@ final class MoveForecast {
                     Long.parseLong(fields[5]));
         }
 
+        boolean isRetention() {
+            return setting.equals(DestinationSettings.RETENTION_SIZE.name());
+        }
+
+        boolean mayMove(Routes next) {
+            return !owners(next).contains(shard)
+                    || sources(next).anyMatch(route -> route.rule().isChanging());
+        }
+
         List<String> owners(Routes routes) {
-            DestinationKind kind = address.startsWith("topic") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
-            return routes.sources(kind, address.split("://", 2)[1]).stream()
+            return sources(routes)
                     .flatMap(route -> route.finalOwners().stream())
                     .distinct()
                     .toList();
         }
+
+        private Stream<Route> sources(Routes routes) {
+            DestinationKind kind = address.startsWith("topic") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
+            return routes.sources(kind, address.split("://", 2)[1]).stream();
+        }
     }
 
     private final Rooms rooms;
+    private final RetentionQuota quota;
 
-    MoveForecast(Rooms rooms) {
+    MoveForecast(Rooms rooms, RetentionQuota quota) {
+        this.quota = quota;
         this.rooms = rooms;
     }
 
@@ -78,10 +97,14 @@ final class MoveForecast {
             found.add(usage(each, DestinationSettings.LIMIT_MESSAGES, messages, messages));
             found.add(usage(each, DestinationSettings.LIMIT_BYTES, backlog.measureBytes(), messages));
         }
-        return found.stream()
-                .filter(each -> each.used > 0 && each.limit != DestinationSettings.NO_LIMIT)
-                .map(Usage::encode)
-                .toList();
+        found.removeIf(each -> each.used == 0 || (each.limit == DestinationSettings.NO_LIMIT && !each.isRetention()));
+        List<Retention> all = rooms.shard().state().retentions();
+        long messages = all.stream().mapToLong(Retention::messages).sum();
+        String self = rooms.topology().ownership().self();
+        found.add(new Usage(
+                self, "", MAX_BYTES, all.stream().mapToLong(Retention::bytes).sum(), quota.maxBytes(), messages));
+        found.add(new Usage(self, "", MAX_MESSAGES, messages, quota.maxMessages(), messages));
+        return found.stream().map(Usage::encode).toList();
     }
 
     private Usage usage(Destination destination, DestinationSetting<Long> setting, long used, long messages) {
@@ -108,14 +131,42 @@ final class MoveForecast {
 
     /** Describes each limit that would drop messages under some routes, with its remedy. */
     static List<String> losses(List<String> items, Routes next) {
-        return items.stream()
-                .map(Usage::decode)
+        List<Usage> all = items.stream().map(Usage::decode).toList();
+        Stream<String> ofShards = all.stream()
+                .filter(each -> each.address.isEmpty())
+                .flatMap(shard -> shardLoss(shard, all, next).stream());
+        Stream<String> ofDestinations = all.stream()
+                .filter(each -> !each.address.isEmpty() && each.limit != DestinationSettings.NO_LIMIT)
                 .collect(Collectors.groupingBy(
                         each -> each.address + SEPARATOR + each.setting, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .flatMap(partitions -> loss(partitions, next).stream())
-                .toList();
+                .flatMap(partitions -> loss(partitions, next).stream());
+        return Stream.concat(ofDestinations, ofShards).toList();
+    }
+
+    /** Assumes that each destination ends up spread evenly over its owners. */
+    private static Optional<String> shardLoss(Usage bound, List<Usage> all, Routes next) {
+        double bytes = 0;
+        double messages = 0;
+        for (Usage each : all) {
+            if (!each.isRetention() || !each.mayMove(next)) continue;
+            List<String> owners = each.owners(next);
+            double share =
+                    (owners.contains(bound.shard) ? 1.0 / owners.size() : 0) - (each.shard.equals(bound.shard) ? 1 : 0);
+            bytes += share * each.used;
+            messages += share * each.messages;
+        }
+        double gain = bound.setting.equals(MAX_BYTES) ? bytes : messages;
+        double excess = Math.min(gain, bound.used + gain - bound.limit);
+        if (excess < 1) return Optional.empty();
+        long dropped = Math.max(1, Math.round((bound.messages + messages) * excess / (bound.used + gain)));
+        return Optional.of("shard '%s' would drop about %d retained messages (raise %s in its configuration%s)"
+                .formatted(
+                        bound.shard,
+                        dropped,
+                        bound.setting,
+                        bound.setting.equals(MAX_BYTES) ? ", or free disk space" : ""));
     }
 
     /** Assumes that what leaves is spread evenly over the owners. */

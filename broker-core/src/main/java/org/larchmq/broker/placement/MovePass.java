@@ -223,6 +223,7 @@ final class MovePass {
         Subscription busy = targets.isBeforeSwitch() ? holds.hold(pending) : null;
         for (Subscription each : pending)
             if (!dispatcher.isAvailable(each, priority, offset, message.isInMemory())) busy = each;
+        if (busy != null && !targets.isBeforeSwitch()) dispatcher.feed(busy).recallPrefetched();
         if (busy == null) batch.addStored(taker, message, offset, pending);
         else
             report(Partitions.describe(busy) + " has unacknowledged messages; if they stay so, close its consumers"

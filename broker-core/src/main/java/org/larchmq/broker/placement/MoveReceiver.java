@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.delivery.Redeliveries;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.Entry;
@@ -23,6 +25,7 @@ import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.placement.MovedMessage.DestinationRef;
 import org.larchmq.broker.placement.MovedMessage.State;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.retry.GroupTopicRegistry;
 import org.larchmq.broker.send.MessageImporter;
 import org.larchmq.broker.sharding.CallResult;
@@ -49,12 +52,16 @@ final class MoveReceiver {
 
     private final Foundation core;
     private final ShardState state;
+    private final Dispatcher dispatcher;
+    private final DestinationPolicy policy;
     private final Topology topology;
     private final Ownership ownership;
     private final MessageImporter importer;
     private final GroupTopicRegistry groupTopics;
 
-    MoveReceiver(Rooms rooms) {
+    MoveReceiver(Rooms rooms, Dispatcher dispatcher) {
+        this.dispatcher = dispatcher;
+        this.policy = rooms.settings().policy();
         this.core = rooms.shard();
         this.state = core.state();
         this.topology = rooms.topology();
@@ -120,13 +127,14 @@ final class MoveReceiver {
                 // its history can outlive the subscriptions that would have started this
                 core.journal()
                         .append(new RetentionEntry.RetentionStarted(
-                                holder.id(), state.nextId(), message.retainedSinceMillis()));
+                                holder.id(), state.nextId(), message.range().sinceMillis()));
                 topology.destinations().patternBecameDurable(holder);
             }
             if (holder.retention() == null)
                 throw ChangePlanner.refusal(
                         holder + " has no retention there; set its retention.time until the move is complete");
-            importer.extendRetainedRange(holder, message.retainedSinceMillis(), message.storedAtMillis());
+            message.range().mergeInto(holder.retention(), policy, core);
+            importer.extendRetainedRange(holder, message.range().sinceMillis(), message.storedAtMillis());
         }
         Consumer<MessageRef> append = content -> append(from, holder, message, content);
         if (message.content().isLarge())
@@ -148,6 +156,15 @@ final class MoveReceiver {
                 recipients(holder, message));
         core.journal().appendAccepted(arriving);
         core.journal().appendCopy(entry(holder, row, message, content), message.storedAtMillis());
+        for (MoveEntry.Recipient each : arriving.recipients()) {
+            if (each.readyAtMillis() != 0)
+                Redeliveries.resumeDelay(
+                        dispatcher,
+                        state.durableSubscription(each.subscriptionId()),
+                        content.priority(),
+                        row,
+                        each.readyAtMillis());
+        }
         if (message.history() != null && message.history().isPublished())
             state.deadLetters().alreadyPublished().add(new FirstOffset(holder.id(), content.priority(), row));
     }
@@ -182,7 +199,8 @@ final class MoveReceiver {
                     ? subscription(holder, SubscriptionName.ofKey(each.partition()))
                     : holder.onlySubscription();
             if (subscription != null)
-                found.add(new MoveEntry.Recipient(subscription.id(), each.attempts(), each.isRedelivered()));
+                found.add(new MoveEntry.Recipient(
+                        subscription.id(), each.attempts(), each.isRedelivered(), each.readyAtMillis()));
         }
         return found;
     }

@@ -70,6 +70,10 @@ final class MoveSender {
         }
 
         void start() {
+            if (!moves.hasLargeMessage()) {
+                sendParcel();
+                return;
+            }
             Parcel.decode(new ByteReader(parcel.bytes())).messages().stream()
                     .map(MovedMessage::content)
                     .filter(MessageRef::isLarge)

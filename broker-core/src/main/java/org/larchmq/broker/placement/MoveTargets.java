@@ -30,6 +30,7 @@ final class MoveTargets {
     private final DestinationPolicy policy;
     private final List<String> awaitingSwitch;
     private final Map<Destination, Boolean> concerned = new WeakHashMap<>();
+    private final Map<Destination, Boolean> switched = new WeakHashMap<>();
     private final MessageSlots slots = new MessageSlots();
     private Map.@Nullable Entry<String, Route> lastRoute;
 
@@ -59,6 +60,12 @@ final class MoveTargets {
                 && (followsOrigin(routes, destination) || Partitions.mayAffect(pattern, destination));
     }
 
+    /** Whether a partition may have messages for other shards, under routes that include the planned changes. */
+    static boolean mayLeave(String self, Routes next, Destination destination) {
+        if (destination.isPattern() || followsOrigin(next, destination)) return true;
+        return !next.route(destination.name()).finalOwners().equals(List.of(self));
+    }
+
     /** A redrive or retry needs its original queue or subscription on the same shard. */
     private static boolean followsOrigin(Routes routes, Destination destination) {
         return destination.isGroupTopic()
@@ -74,18 +81,47 @@ final class MoveTargets {
         if (isBeforeSwitch())
             return awaitingSwitch.stream()
                     .anyMatch(pattern -> Partitions.givesSlots(self, routes, pattern, destination));
-        return order.repeated().isEmpty()
-                && order.sources().contains(self)
-                && (destination.isPattern()
-                        || followsOrigin(routes, destination)
-                        || !route(destination.name()).finalOwners().equals(List.of(self)));
+        return mayHaveLeftovers(destination);
+    }
+
+    private boolean mayHaveLeftovers(Destination destination) {
+        return order.repeated().isEmpty() && order.sources().contains(self) && mayLeave(self, routes, destination);
     }
 
     /** Whether the pending and retained messages of a destination move now. */
     boolean movesBacklog(Destination destination) {
+        return concerns(destination) && (!isBeforeSwitch() || isOrdered(destination));
+    }
+
+    private boolean isOrdered(Destination destination) {
+        return Partitions.keepsOrder(policy, destination) && !followsOrigin(routes, destination);
+    }
+
+    /** Whether a destination is ordered, and this shard has sealed slots of it. */
+    boolean isSealed(Destination destination) {
         return concerns(destination)
-                && (!isBeforeSwitch()
-                        || (Partitions.keepsOrder(policy, destination) && !followsOrigin(routes, destination)));
+                && route(destination.name()).rule().phase() == PlacementRule.Phase.SEALING
+                && isOrdered(destination);
+    }
+
+    /** Whether a destination is ordered, and may have messages of slots that have switched. Other rules may not be that far. */
+    boolean hasSwitched(Destination destination) {
+        return switched.computeIfAbsent(
+                destination,
+                each -> mayHold(routes, order.pattern(), each)
+                        && isOrdered(each)
+                        && !route(each.name()).rule().awaitsSwitch()
+                        && mayHaveLeftovers(each));
+    }
+
+    /** Like {@link #takerOf}, for a destination that {@link #hasSwitched}. */
+    @Nullable
+    String takerAfterSwitch(Destination holder, MessageRef message) {
+        return takerOf(route(holder.name()), message, false);
+    }
+
+    RetainedRange rangeOf(Destination destination) {
+        return RetainedRange.of(destination.retention(), policy);
     }
 
     /** An id does not tell its slot, so every new owner gets all of them. */
@@ -109,19 +145,19 @@ final class MoveTargets {
         boolean isDue = isBeforeSwitch()
                 ? awaitingSwitch.contains(route.rule().pattern())
                 : RulePatterns.covers(order.pattern(), name);
-        return isDue ? takerOf(route, message) : null;
+        return isDue ? takerOf(route, message, isBeforeSwitch()) : null;
     }
 
-    private @Nullable String takerOf(Route route, MessageRef message) {
+    private @Nullable String takerOf(Route route, MessageRef message, boolean onlyOwnSlots) {
         int slot = slots.ofOrder(message);
         if (slot == MessageSlots.NONE) {
             // only its sender knows the slot, so a producer's messages just stay together
             if (route.finalOwners().contains(self)
-                    || (isBeforeSwitch() && !route.owners().contains(self))) return null;
+                    || (onlyOwnSlots && !route.owners().contains(self))) return null;
             return route.ownersOf(Slots.of(Long.toString(message.producerId()))).to();
         }
         Route.Move owners = route.ownersOf(slot);
-        return owners.to().equals(self) || (isBeforeSwitch() && !owners.from().equals(self)) ? null : owners.to();
+        return owners.to().equals(self) || (onlyOwnSlots && !owners.from().equals(self)) ? null : owners.to();
     }
 
     private Route route(String name) {

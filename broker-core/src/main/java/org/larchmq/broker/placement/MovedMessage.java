@@ -12,10 +12,9 @@ import org.larchmq.message.Trail;
 import org.larchmq.routing.ListCodec;
 
 /**
- * A stored message with all that its next shard must know. Layout: destination, state 1, storedAt 8, retainedSince 8, publisher
+ * A stored message with all that its next shard must know. Layout: destination, state 1, storedAt 8, retained range, publisher
  * name, recipients, optional history, size 4, message.
  *
- * @param retainedSinceMillis the start of its destination's retained range
  * @param publisher empty if it was not recorded
  * @param history null for a message that waits where it was sent
  * @param content that of a large message names the parts of its body in the sender's log
@@ -25,7 +24,7 @@ record MovedMessage(
         DestinationRef destination,
         State state,
         long storedAtMillis,
-        long retainedSinceMillis,
+        RetainedRange range,
         String publisher,
         List<Recipient> recipients,
         @Nullable History history,
@@ -65,14 +64,20 @@ record MovedMessage(
         }
     }
 
-    /** @param partition a {@link Partitions#key} */
-    record Recipient(String partition, int attempts, boolean isRedelivered) {
+    /**
+     * @param partition a {@link Partitions#key}
+     * @param readyAtMillis the end of its redelivery delay; 0 without one
+     */
+    record Recipient(String partition, int attempts, boolean isRedelivered, long readyAtMillis) {
         void encode(ByteWriter out) {
-            out.putString(partition).putInt(attempts).putByte(isRedelivered ? 1 : 0);
+            out.putString(partition)
+                    .putInt(attempts)
+                    .putByte(isRedelivered ? 1 : 0)
+                    .putLong(readyAtMillis);
         }
 
         static Recipient decode(ByteReader in) {
-            return new Recipient(in.getString(), in.getInt(), in.getByte() != 0);
+            return new Recipient(in.getString(), in.getInt(), in.getByte() != 0, in.getLong());
         }
     }
 
@@ -94,7 +99,8 @@ record MovedMessage(
     void encode(ByteWriter out) {
         destination.encode(out);
         ListCodec.writeChoice(out, List.of(State.values()), state);
-        out.putLong(storedAtMillis).putLong(retainedSinceMillis).putShortString(publisher);
+        range.encode(out.putLong(storedAtMillis));
+        out.putShortString(publisher);
         out.putList(recipients, Recipient::encode);
         out.putByte(history == null ? 0 : 1);
         if (history != null) history.encode(out);
@@ -108,7 +114,7 @@ record MovedMessage(
                 DestinationRef.decode(in),
                 ListCodec.readChoice(in, List.of(State.values())),
                 in.getLong(),
-                in.getLong(),
+                RetainedRange.decode(in),
                 in.getShortString(),
                 in.getList(Recipient::decode),
                 in.getByte() == 0 ? null : History.decode(in),

@@ -11,9 +11,11 @@ import org.larchmq.broker.ownership.QueueMapWriter;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.retention.RetentionQuota;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.sharding.ShardService;
 import org.larchmq.broker.sharding.Sharding;
+import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.subscription.SubscriptionCoordinator;
 import org.larchmq.broker.subscription.TopologyReconciler;
@@ -36,7 +38,13 @@ public final class Placement {
     private final QueueMapWriter queueMaps;
     private final QueueMapReconciler partitions;
 
-    public Placement(Rooms rooms, Sharding sharding, ShardQueries queries, Sessions sessions, Dispatcher dispatcher) {
+    public Placement(
+            Rooms rooms,
+            Sharding sharding,
+            ShardQueries queries,
+            Sessions sessions,
+            Dispatcher dispatcher,
+            RetentionQuota quota) {
         Foundation core = rooms.shard();
         Topology topology = rooms.topology();
         DestinationPolicy policy = rooms.settings().policy();
@@ -61,16 +69,17 @@ public final class Placement {
         this.mover = new MessageMover(rooms, sharding, dispatcher);
         this.moves = new MoveCoordinator(core, sharding, ownership, queries, coordinator);
         this.admin = new PlacementAdmin(rooms, sharding, queries, coordinator, moves, publisher, holds);
-        MoveReceiver receiver = new MoveReceiver(rooms);
+        MoveReceiver receiver = new MoveReceiver(rooms, dispatcher);
         sharding.calls().serve(ShardService.MOVES, (from, request, reply) -> {
             if (ownership.move() == null) backlogs.includeLateBatch();
             reply.accept(receiver.receive(request));
         });
         rooms.seeks().refuseWhileMoving(ownership::isMoving);
+        rooms.scheduling().refuseWhileMoving(ownership::isMoving);
         sharding.metadata().onApplied(this::resumeMove);
         ownership.onRoutesChanged(this::resumeMove);
         queries.serve(ShardQuery.Kind.MOVED, mover::answer);
-        MoveForecast forecast = new MoveForecast(rooms);
+        MoveForecast forecast = new MoveForecast(rooms, quota);
         queries.serve(
                 ShardQuery.Kind.MOVE_CHECK,
                 (query, reply) -> reply.accept(
@@ -124,6 +133,11 @@ public final class Placement {
         holds.routesChanged();
         holds.forgetFinished();
         coordinator.routesChanged();
+    }
+
+    /** Whether a delayed message must not become due on this shard, because it may be about to move. */
+    public boolean defers(Schedule.DelayedPlace place) {
+        return mover.defers(place);
     }
 
     public PlacementAdmin admin() {

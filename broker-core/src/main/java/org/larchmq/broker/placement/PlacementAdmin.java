@@ -450,7 +450,13 @@ public final class PlacementAdmin {
             ShardQuery query = new ShardQuery(ShardQuery.Kind.MOVE_CHECK, order.pattern(), order.reversed());
             ShardReport report = checks.get(query);
             if (report == null) {
-                List<String> asked = MoveForecast.shardsToAsk(order, ownership.routes());
+                List<String> asked = Stream.concat(
+                                MoveForecast.shardsToAsk(order, ownership.routes()).stream(),
+                                plan.rules().stream()
+                                        .flatMap(rule -> rule.to().shards().stream())
+                                        .filter(PlacementAdmin.this::isReachable))
+                        .distinct()
+                        .toList();
                 ask(asked, query, answer -> {
                     checks.put(query, withOutageRemedies(asked, answer));
                     plan();
@@ -476,7 +482,9 @@ public final class PlacementAdmin {
             MoveOrder order = plan.order();
             details.addAll(moves.warnings(plan));
             if (dryRun) {
-                ask(order.sources(), new ShardQuery(ShardQuery.Kind.MOVABLE, order.pattern()), report -> {
+                List<PlacementRule> rules = Stream.concat(plan.rules().stream(), order.repeated().stream())
+                        .toList();
+                ask(order.sources(), new ShardQuery(ShardQuery.Kind.MOVABLE, order.pattern(), rules), report -> {
                     details.addAll(report.obstacles());
                     finish();
                 });

@@ -39,6 +39,10 @@ public final class RetentionQuota {
         replicaFreeBytes = bytes;
     }
 
+    public long maxMessages() {
+        return limits.maxMessages();
+    }
+
     Caps caps(List<Retention> all) {
         return new Caps(cap(all, Retention::bytes, maxBytes()), cap(all, Retention::messages, limits.maxMessages()));
     }
@@ -47,7 +51,7 @@ public final class RetentionQuota {
      * Shrinks with the free space, whatever fills the disk, and reaches zero before producers are throttled. It does not depend
      * on what was trimmed so far, so the delay until segments are deleted causes no further trimming.
      */
-    private long maxBytes() {
+    public long maxBytes() {
         long configured = limits.maxBytesOn(disk.totalBytes());
         long spare = Math.max(0, Math.min(disk.usableBytes(), replicaFreeBytes) - headroomBytes);
         return spare > configured / 2 ? configured : 2 * spare;

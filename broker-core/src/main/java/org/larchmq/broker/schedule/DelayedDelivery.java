@@ -1,11 +1,13 @@
 package org.larchmq.broker.schedule;
 
+import java.util.function.Predicate;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.DueMessages;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.ScheduleEntry.DelayDue;
 import org.larchmq.broker.loop.Alarm;
+import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.SubscriptionResumption;
 import org.larchmq.store.io.Clock;
@@ -23,6 +25,7 @@ public final class DelayedDelivery {
     private static final long NANOS_PER_MESSAGE = 20_000;
 
     private static final long LONGEST_WAIT_MILLIS = 500;
+    private static final long DEFERRED_WAIT_MILLIS = 20;
 
     private final ShardState state;
     private final Journal journal;
@@ -31,6 +34,8 @@ public final class DelayedDelivery {
     private final CommitCycle cycle;
     private long lastDueMillis = Long.MIN_VALUE;
     private long lastEntryNanos;
+    private Predicate<Schedule.DelayedPlace> isDeferred = place -> false;
+    private boolean hasDeferred;
 
     public DelayedDelivery(Foundation shard) {
         this.state = shard.state();
@@ -44,6 +49,11 @@ public final class DelayedDelivery {
         if (hasInherited) shard.loop().executeLater(this::endGracePeriod, SubscriptionResumption.GRACE_MILLIS);
     }
 
+    /** Sets the test for messages that must not become due on this shard yet. */
+    public void defer(Predicate<Schedule.DelayedPlace> test) {
+        isDeferred = test;
+    }
+
     private void endGracePeriod() {
         if (!cycle.isEnding()) state.resumption().endGracePeriod();
     }
@@ -54,7 +64,8 @@ public final class DelayedDelivery {
         long due = state.schedule().nextDueMillis();
         long now = clock.currentTimeMillis();
         // a client's time may overflow a difference
-        alarm.ringWithin(due <= now ? 0 : Math.min(LONGEST_WAIT_MILLIS, due - now));
+        if (due > now) alarm.ringWithin(Math.min(LONGEST_WAIT_MILLIS, due - now));
+        else alarm.ringWithin(hasDeferred ? DEFERRED_WAIT_MILLIS : 0);
     }
 
     /** Entries are small in a burst, when many messages have one delivery time, because other clients wait behind each. */
@@ -64,10 +75,18 @@ public final class DelayedDelivery {
         return (int) Math.max(LEAST_OF_BURST, Math.min(MOST_PER_ENTRY, earned));
     }
 
+    private boolean defers(Schedule.DelayedPlace place) {
+        boolean defers = isDeferred.test(place);
+        hasDeferred |= defers;
+        return defers;
+    }
+
     private void look() {
         if (cycle.isEnding()) return;
         try {
-            DueMessages due = state.schedule().due(clock.currentTimeMillis(), entrySize());
+            hasDeferred = false;
+            DueMessages due = state.schedule().due(clock.currentTimeMillis(), entrySize(), this::defers);
+            hasDeferred &= due.size() < LEAST_OF_BURST;
             if (due.size() > 0) {
                 lastDueMillis = state.schedule().nextDueMillis();
                 state.resumption().hold(due);

@@ -244,7 +244,8 @@ public final class Shard {
             rooms.settings().applied(names);
         });
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
-        this.placement = new Placement(rooms, sharding, queries, sessions, dispatcher);
+        this.placement = new Placement(rooms, sharding, queries, sessions, dispatcher, retentionQuota);
+        delayed.defer(placement::defers);
         this.halves = rooms.halves();
         this.groups = rooms.groups();
         dispatcher.countReadersWith(groups::readers);

@@ -158,6 +158,11 @@ public final class Retention {
         subscription.logged(priority).settle(from, end - from);
     }
 
+    void extend(long newSinceMillis) {
+        sinceMillis = Math.min(sinceMillis, newSinceMillis);
+        changed = true;
+    }
+
     void trimmed(long newSinceMillis, boolean byBrokerBound) {
         sinceMillis = Math.max(sinceMillis, newSinceMillis);
         truncated = byBrokerBound;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.larchmq.broker.journal.DueMessages;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
 import org.larchmq.store.catalog.CatalogKey;
@@ -17,6 +18,8 @@ import org.larchmq.store.queue.ContentPages;
  * message whose destination is not there counts for nothing.
  */
 public final class Schedule implements StatePart {
+    private static final int MAX_DEFERRED = 20_000;
+
     private final Directory directory;
     private final Queues queues;
     private final DelayedMessages delayed;
@@ -159,9 +162,20 @@ public final class Schedule implements StatePart {
 
     /** The first messages that are due, at most so many, with the places that they take now. */
     public DueMessages due(long nowMillis, int limit) {
+        return due(nowMillis, limit, place -> false);
+    }
+
+    /** Skips the deferred messages. Others wait too if more than {@link #MAX_DEFERRED} of those come first. */
+    public DueMessages due(long nowMillis, int limit, Predicate<DelayedPlace> isDeferred) {
+        Predicate<DelayedMessage> skipped = message -> isDeferred.test(DelayedPlace.of(message));
+        List<DelayedMessage> first = delayed.due(nowMillis, limit);
+        if (first.stream().anyMatch(skipped)) {
+            first = delayed.due(nowMillis, limit + MAX_DEFERRED);
+            first.removeIf(skipped);
+        }
         DueMessages due = new DueMessages();
         OffsetPlan next = new OffsetPlan(directory, queues);
-        for (DelayedMessage message : delayed.due(nowMillis, limit)) {
+        for (DelayedMessage message : first) {
             if (isOrphan(message)) {
                 takeOut(message);
                 continue;

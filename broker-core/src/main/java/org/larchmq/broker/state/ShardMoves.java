@@ -68,6 +68,11 @@ public final class ShardMoves implements StatePart {
         return outbox;
     }
 
+    /** Whether the {@link #outbox} has a message whose body is not in its parcel. */
+    public boolean hasLargeMessage() {
+        return pinnedFrom != Long.MAX_VALUE;
+    }
+
     /** Identifies the {@link #outbox}. */
     public long batchId() {
         return batchId;
@@ -100,6 +105,10 @@ public final class ShardMoves implements StatePart {
         } else if (entry instanceof MoveEntry.BatchDelivered) {
             outbox = List.of();
             pinnedFrom = Long.MAX_VALUE;
+        } else if (entry instanceof MoveEntry.RangeExtended range) {
+            Destination destination = directory.find(range.destinationId());
+            if (destination != null && destination.retention() != null)
+                destination.retention().extend(range.sinceMillis());
         } else if (entry instanceof MoveEntry.IdsMerged merged) {
             merged.ids().forEach(id -> windows.add(physicalOffset, merged.destinationId(), id));
             mergedUpTo.put(merged.destinationId(), windows.nextNumber(merged.destinationId()));
@@ -157,6 +166,9 @@ public final class ShardMoves implements StatePart {
         var returned = new SettlementEntry.Returned(
                 recipient.subscriptionId(), priority, OffsetRanges.of(row), recipient.attempts() > 0);
         for (int left = Math.max(1, recipient.attempts()); left > 0; left--) cursors.apply(returned);
+        if (recipient.readyAtMillis() != 0)
+            cursors.apply(new SettlementEntry.RetryLater(
+                    recipient.subscriptionId(), priority, recipient.readyAtMillis(), OffsetRanges.of(row)));
     }
 
     void destinationDeleted(int destinationId) {

@@ -17,6 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.bulk.MessageChanges;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.SeekRequest;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -297,7 +301,7 @@ class MoveScenariosTest extends ShardScenario {
     void batchThatArrivesAfterAStopIsNotOvertaken() {
         place("m.>", "c");
         fill(QUEUE, "m.q", 5, new Draft());
-        shards.broker("b").holdFlushes();
+        stallAtNextVersion("b");
         admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(10), false));
         shards.advance(1_000);
         shards.crash("b");
@@ -313,8 +317,10 @@ class MoveScenariosTest extends ShardScenario {
         assertThat(numbers(newer)).isEqualTo(range(2, 5));
     }
 
-    @Test
-    void prefetchedMessagesAreRecalled() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void prefetchedMessagesAreRecalled(boolean isUnordered) {
+        if (isUnordered) shards.set("queue://m.q", "ordering", "none");
         place("m.>", "c");
         fill(QUEUE, "m.q", 3, new Draft());
         SimulatedClient idle = consume("c", "m.q");
@@ -332,7 +338,7 @@ class MoveScenariosTest extends ShardScenario {
     void batchForALostShardReturnsWhenThatIsRemoved() {
         place("m.>", "c");
         fill(QUEUE, "m.q", 5, new Draft());
-        shards.broker("b").holdFlushes();
+        stallAtNextVersion("b");
         admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(0), false));
         shards.advance(1_000);
         shards.crash("b");
@@ -363,7 +369,7 @@ class MoveScenariosTest extends ShardScenario {
     void standaloneBrokerOnAShardsDataDeliversTheBatchThatWasLeaving() {
         place("m.>", "c");
         fill(QUEUE, "m.q", 5, new Draft());
-        shards.broker("b").holdFlushes();
+        stallAtNextVersion("b");
         admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(0), false));
         shards.advance(1_000);
         assertThat(state("c").moves().outbox()).hasSize(1);
@@ -489,5 +495,150 @@ class MoveScenariosTest extends ShardScenario {
         startDrain(0);
         shards.advance(5_000);
         assertThat(shards.routes().readers(QUEUE, "m.q")).containsExactly("main");
+    }
+
+    /** The rate is far too low for the backlog, and the new shard is down while the first messages become due. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void delayedMessagesThatBecomeDueDuringTheMoveKeepTheirOrder(boolean isInterrupted) {
+        place("m.>", "c");
+        place("other", "c");
+        for (int i = 0; i < 60; i++)
+            store("c", QUEUE, "m.q", new Draft().key("g").dueAfter(20_000 + i * 300));
+        admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(1), false));
+        shards.advance(3_000);
+        store("b", QUEUE, "m.q", new Draft().key("g").dueAfter(40_000));
+        store("c", QUEUE, "other", new Draft().dueAfter(22_000));
+        if (isInterrupted) shards.crash("b");
+        shards.advance(25_000);
+        assertThat(numbers(consume("c", "other"))).containsExactly(62L);
+        shards.start("b");
+        shards.advance(70_000);
+        assertThat(numbers(consume("b", "m.q"))).isEqualTo(range(1, 61));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void delayedMessagesKeepTheirOrderThroughEveryPhaseDespitePowerLosses(long seed) {
+        shards = new SimulatedShards(seed, SimulatedBroker.SETTINGS, "main", "b", "c");
+        place("m.>", "c");
+        int gapMillis = 1 + shards.random.nextInt(200);
+        for (int i = 0; i < 100; i++)
+            store("c", QUEUE, "m.q", new Draft().key("g").dueAfter(500 + i * gapMillis));
+        startDrain(shards.pick(List.of(0, 20, 100)));
+        interruptAtRandom();
+        finishAndRemove();
+        shards.advance(25_000);
+        assertThat(numbers(consume("main", "m.q"))).isEqualTo(range(1, 100));
+    }
+
+    @Test
+    void delayedMessagesOfASwitchedRuleDoNotWaitForAnotherRule() {
+        place("m.>", "c");
+        place("stuck", "c");
+        fill(QUEUE, "m.q", 3, new Draft().dueAfter(5_000));
+        SimulatedClient sender = connectSilent("c");
+        open(sender, QUEUE, "stuck");
+        startDrain(0);
+        shards.advance(7_000);
+        assertThat(numbers(consume("main", "m.q"))).isEqualTo(range(1, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void redeliveryDelayMovesAndHoldsBackItsGroup(boolean restarts) {
+        place("m.>", "c");
+        shards.set("queue://m.q", "redelivery.delays", "40s");
+        fill(QUEUE, "m.q", 2, new Draft().key("g"));
+        fill(QUEUE, "m.q", 1, new Draft());
+        SimulatedClient failing = connect("c");
+        ask(then -> failing.consume(1, QUEUE, "m.q", "", 1, then));
+        shards.advance(100);
+        ask(then -> failing.giveBack(true, then, new long[] {1, 1, 1}));
+        failing.disconnect();
+        startDrain(0);
+        finishAndRemove();
+        if (restarts) restartWithoutCatalog("main");
+        SimulatedClient consumer = consume("main", "m.q");
+        assertThat(numbers(consumer)).containsExactly(3L);
+        shards.advance(50_000);
+        assertThat(numbers(consumer)).startsWith(3L, 1L);
+    }
+
+    private SeekRequest.Result seekOnMain(SeekRequest.Position to) {
+        var request = new SeekRequest(MessageSource.queue("m.q"), to, true, false);
+        return shards.await(shards.broker("main").shard.administrator().submit(admin -> admin.seek(request)));
+    }
+
+    @Test
+    void mergedHistoryReachesBackToTheOlderPartition() {
+        shards.set("queue://m.q", "retention.time", "1d");
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 1, new Draft());
+        shards.advance(1_000);
+        long start = state("c").find(false, "m.q").retention().sinceMillis();
+        switchWithoutBacklog();
+        startDrain(0);
+        finishAndRemove();
+        restartWithoutCatalog("main");
+        drain("main", "m.q");
+        assertThat(seekOnMain(new SeekRequest.AtTime(start))).isEqualTo(new SeekRequest.Result(41, 0, List.of()));
+    }
+
+    @Test
+    void mergedHistoryWarnsOfWhatOnePartitionHadTrimmed() {
+        shards.set("queue://m.q", "retention.size", "64KiB");
+        place("m.>", "main", "c");
+        store("main", QUEUE, "m.q", new Draft());
+        shards.advance(1_000);
+        fill(QUEUE, "m.q", 10, new Draft().bodyBytes(12_000));
+        drain("c", "m.q");
+        shards.advance(2_000);
+        startDrain(0);
+        finishAndRemove();
+        assertThat(seekOnMain(new SeekRequest.Beginning()).warnings())
+                .singleElement()
+                .asString()
+                .contains("complete only from");
+    }
+
+    @Test
+    void moveBeyondTheBrokersRetentionBoundIsRefusedWithItsLoss() {
+        BrokerSettings usual = SimulatedBroker.SETTINGS;
+        shards = new SimulatedShards(1, usual.with(usual.store().with(new RetentionLimits(0, 10))), "main", "b", "c");
+        shards.set("topic://>", "retention.time", "1d");
+        place("m.>", "c");
+        fill(TOPIC, "m.t", 8, new Draft());
+        for (int i = 0; i < 7; i++) store("main", TOPIC, "other", new Draft());
+        assertRefused(
+                admin -> admin.set("m.>", List.of("main"), null, false, OptionalInt.of(0), false),
+                "shard 'main' would drop about 5 retained messages",
+                "store.retentionMaxMessages",
+                "--force");
+        admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(0), false));
+        finishAndRemove();
+        assertThat(state("b").find(true, "m.t").retention().messages()).isEqualTo(8);
+    }
+
+    @Test
+    void dryRunListsOnlyPartitionsThatGiveMessages() {
+        place("m.>", "main", "c");
+        fill(QUEUE, "m.q", 2, new Draft());
+        store("main", QUEUE, "m.q", new Draft());
+        assertThat(admin(admin -> admin.set("m.>", List.of("main"), null, false, OptionalInt.of(0), true))
+                        .toString())
+                .contains("2 pending")
+                .doesNotContain("1 pending");
+    }
+
+    @Test
+    void moveThatWaitsForALostShardNamesTheWayOut() {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 40, new Draft());
+        admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(10), false));
+        shards.advance(1_000);
+        shards.crash("b");
+        shards.advance(1_000);
+        assertThat(progress()).contains("deliver nothing", "larchmq move stop");
     }
 }
