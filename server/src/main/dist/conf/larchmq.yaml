@@ -296,6 +296,10 @@ destinations:
   ## InvalidDestinationException.
   # createOnFirstUse: true
 
+  ## With activemq, Consumer.A.VirtualTopic.X and address::queue name subscriptions in AMQP and in
+  ## operations, and no client creates a destination with ActiveMQ's syntax.
+  # names: literal
+
 security:
   ## Allows anonymous access. A client that sends a user name is always authenticated.
   # anonymous: true

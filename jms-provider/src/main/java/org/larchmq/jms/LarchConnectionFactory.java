@@ -335,6 +335,15 @@ public class LarchConnectionFactory
         set(Option.COMPRESSION, algorithm);
     }
 
+    public String getNames() {
+        return options().names().text();
+    }
+
+    /** Sets how destination names are read: {@code literal}, or {@code activemq} for virtual topics and {@code address::queue}. */
+    public void setNames(String syntax) {
+        set(Option.NAMES, syntax);
+    }
+
     public int getCompressionMinSize() {
         return options().compressionMinBytes();
     }

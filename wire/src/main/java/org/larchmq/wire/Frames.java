@@ -282,6 +282,11 @@ public final class Frames {
         public static final int DETAILS = 64;
         /** Since version 5: the topic's name is a pattern. Each delivery has a trail that names the actual topic. */
         public static final int WILDCARDS = 128;
+        /**
+         * Since version 6: the subscription is a subscription queue; see {@link org.larchmq.message.ActiveMqName}. Flags from this
+         * one on are in a byte that follows the resume token, which is then empty.
+         */
+        public static final int AS_QUEUE = 256;
         /** Value of the reply: the topic has redelivery rules, which do not apply to an {@link #UNTRACKED} consumer. */
         public static final long TRACKING_ADVISED = 1;
 
@@ -331,11 +336,12 @@ public final class Frames {
             int mark = type.begin(out);
             out.putInt(requestId).putInt(consumerId).putByte(kind.number()).putShortString(destination);
             out.putString(selector)
-                    .putByte(flags)
+                    .putByte(flags & 0xFF)
                     .putShortString(subscription)
                     .putInt(credit)
                     .putInt(creditBytes);
-            resumeToken.ifPresent(out::putShortString);
+            if (has(AS_QUEUE)) out.putShortString("").putByte(flags >>> Byte.SIZE);
+            else resumeToken.ifPresent(out::putShortString);
             FrameType.end(out, mark);
         }
 
@@ -351,8 +357,25 @@ public final class Frames {
                     in.getInt(),
                     in.getInt(),
                     in.remaining() == 0 ? Optional.empty() : Optional.of(in.getShortString()));
+            if (in.remaining() == 0) return frame;
+            if (in.getUnsignedByte() << Byte.SIZE != AS_QUEUE
+                    || !frame.resumeToken.orElseThrow().isEmpty())
+                throw ProtocolException.malformed("a consumer has unknown flags after its resume token");
             in.end();
-            return frame;
+            return frame.asQueue();
+        }
+
+        private CreateConsumer asQueue() {
+            return new CreateConsumer(
+                    requestId,
+                    consumerId,
+                    kind,
+                    destination,
+                    selector,
+                    flags | AS_QUEUE,
+                    subscription,
+                    credit,
+                    creditBytes);
         }
     }
 

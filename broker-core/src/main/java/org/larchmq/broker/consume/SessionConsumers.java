@@ -27,6 +27,7 @@ import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.SessionDestinations;
+import org.larchmq.broker.topology.SubscriptionQueues;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
@@ -82,11 +83,24 @@ public final class SessionConsumers {
 
     // ---- opening
 
-    public void consume(int requestId, ConsumerRequest request) {
+    public void consume(int requestId, ConsumerRequest asked) {
         try {
-            int id = request.consumerId();
+            int id = asked.consumerId();
             checkNew(id);
-            Selector selector = selectorTexts.parse(request.source().selector(), room.dispatcher.selectors());
+            ConsumerRequest request = asked;
+            String text = asked.source().selector();
+            Selector selector = selectorTexts.parse(text, room.dispatcher.selectors());
+            if (asked.terms().asQueue()) {
+                request = asked.withSource(room.topology
+                        .subscriptionQueues()
+                        .sourceFor(
+                                destinations.guard(),
+                                asked.source(),
+                                asked.terms().name()));
+                text = SubscriptionQueues.selectorOfConsumer(
+                        text, request.source().selector());
+                selector = selectorTexts.parse(text, room.dispatcher.selectors());
+            }
             Destination destination = isWildcard(request)
                     ? destinations.resolvePattern(request.source().name())
                     : consumable(Permission.CONSUME, request.source());
@@ -97,8 +111,7 @@ public final class SessionConsumers {
             boolean hasReplaced = named != null && named.isDurable() && named.isGone();
             if (hasReplaced) destinations.guard().auditDeletion(named);
             count(1);
-            if (selector != null)
-                selectorTexts.add(id, request.source().selector().length());
+            if (selector != null) selectorTexts.add(id, text.length());
             boolean durable = terms.durable() && destination.isTopic();
             if (durable) cycle.doneWhenCommitted(output, requestId); // whoever has made it, it may not be committed yet
             else output.answered(requestId, opened(find(id), terms));
@@ -218,7 +231,7 @@ public final class SessionConsumers {
         Consumer consumer = new Consumer(
                 request.consumerId(),
                 output,
-                isTopic ? null : selector,
+                isTopic && !request.terms().asQueue() ? null : selector,
                 handling,
                 room.limits.maxUnsettledPerConsumer());
         consumer.belongsTo(client);

@@ -41,6 +41,10 @@ public record ConsumerRequest(
         this(consumerId, source, terms, handling, credit, false);
     }
 
+    public ConsumerRequest withSource(Source other) {
+        return new ConsumerRequest(consumerId, other, terms, handling, credit, wantsDetails, isRecallable);
+    }
+
     /** How a client treats the messages of a consumer. */
     public enum Handling {
         /** It acknowledges them, or gives them back. */
@@ -94,6 +98,7 @@ public record ConsumerRequest(
      * @param name        empty for one that is neither durable nor shared
      * @param resumeToken present for a non-durable subscriber that fails over; see {@link Answer.Subscribed}
      * @param global      whether the name is shared with clients without a client id, even if this client has one
+     * @param asQueue     whether consumers use it like a queue: each has its own selector, and none can replace it
      */
     public record Terms(
             String name,
@@ -102,11 +107,16 @@ public record ConsumerRequest(
             boolean noLocal,
             Optional<String> resumeToken,
             boolean global,
-            GroupStart groupStart) {
+            GroupStart groupStart,
+            boolean asQueue) {
         public static final Terms PLAIN = new Terms("", false, false, false);
 
         public static Terms ofGroup(String name, GroupStart start) {
-            return new Terms(name, true, true, false, Optional.empty(), true, start);
+            return new Terms(name, true, true, false, Optional.empty(), true, start, false);
+        }
+
+        public static Terms ofQueue(String name) {
+            return new Terms(name, true, true, false, Optional.empty(), true, GroupStart.NONE, true);
         }
 
         public Terms(
@@ -116,7 +126,7 @@ public record ConsumerRequest(
                 boolean noLocal,
                 Optional<String> resumeToken,
                 boolean global) {
-            this(name, durable, shared, noLocal, resumeToken, global, GroupStart.NONE);
+            this(name, durable, shared, noLocal, resumeToken, global, GroupStart.NONE, false);
         }
 
         public Terms(String name, boolean durable, boolean shared, boolean noLocal, boolean global) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.larchmq.message.Compression;
+import org.larchmq.message.NameSyntax;
 
 /**
  * Everything a broker can be told, checked when it is made. Units are in the names. {@link #defaults} gives what the
@@ -166,14 +167,20 @@ public record BrokerSettings(
     }
 
     public BrokerSettings withCreateDestinationsOnFirstUse(boolean create) {
-        return with(new Destinations(create, destinations.ofAll(), destinations.rules()));
+        return with(new Destinations(create, destinations.ofAll(), destinations.rules(), destinations.names()));
+    }
+
+    public BrokerSettings with(NameSyntax names) {
+        return with(
+                new Destinations(destinations.createOnFirstUse(), destinations.ofAll(), destinations.rules(), names));
     }
 
     /** Sets something for all destinations. @throws IllegalArgumentException when the value cannot be read */
     public BrokerSettings with(DestinationSetting<?> setting, String value) {
         Map<DestinationSetting<?>, String> ofAll = new HashMap<>(destinations.ofAll());
         ofAll.put(setting, value);
-        return with(new Destinations(destinations.createOnFirstUse(), ofAll, destinations.rules()));
+        return with(
+                new Destinations(destinations.createOnFirstUse(), ofAll, destinations.rules(), destinations.names()));
     }
 
     /**
@@ -440,13 +447,23 @@ public record BrokerSettings(
      * @param createOnFirstUse whether a queue or topic is made when a client names it for the first time
      * @param ofAll            values of settings, as text that can be read; defaults are left out
      * @param rules            values for some
+     * @param names            how AMQP and operations read names
      */
     public record Destinations(
-            boolean createOnFirstUse, Map<DestinationSetting<?>, String> ofAll, DestinationRules rules) {
+            boolean createOnFirstUse,
+            Map<DestinationSetting<?>, String> ofAll,
+            DestinationRules rules,
+            NameSyntax names) {
         public static final Destinations DEFAULT = new Destinations(true, Map.of(), DestinationRules.NONE);
+
+        public Destinations(
+                boolean createOnFirstUse, Map<DestinationSetting<?>, String> ofAll, DestinationRules rules) {
+            this(createOnFirstUse, ofAll, rules, NameSyntax.LITERAL);
+        }
 
         public Destinations {
             Objects.requireNonNull(rules, "rules");
+            Objects.requireNonNull(names, "names");
             Map<DestinationSetting<?>, String> others = new HashMap<>(ofAll);
             others.replaceAll(DestinationSetting::canonical);
             others.entrySet().removeIf(value -> value.getKey().defaultText().equals(value.getValue()));

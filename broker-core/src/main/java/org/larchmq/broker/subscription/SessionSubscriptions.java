@@ -30,7 +30,7 @@ public final class SessionSubscriptions {
     private final Ownership ownership;
     private final Client client;
     private final SessionGuard guard;
-    private final SubscriptionCoordinator.Authorizer authorizer = new UserAuthorizer();
+    private final SubscriptionCoordinator.Authorizer authorizer = new UserAuthorizer(true);
     private int pending;
 
     public SessionSubscriptions(
@@ -42,17 +42,19 @@ public final class SessionSubscriptions {
         this.guard = guard;
     }
 
-    public void define(int requestId, ConsumerRequest.Source source, ConsumerRequest.Terms terms) {
+    public void define(int requestId, ConsumerRequest.Source asked, ConsumerRequest.Terms terms) {
         handle(requestId, () -> {
             if (terms.shared() && !terms.durable()) {
                 var name = new SubscriptionName(client.subscriptionOwner(terms.global()), terms.name());
                 answerWhenDone(requestId, coordinator.checkSharedName(name), () -> {});
                 return;
             }
+            ConsumerRequest.Source source =
+                    terms.asQueue() ? topology.subscriptionQueues().sourceFor(guard, asked, terms.name()) : asked;
             topology.subscriptions().checkDefinition(client, source, terms);
             SubscriptionDefinition wanted = SubscriptionDefinition.of(client, source, terms);
             authorizer.checkUse(wanted);
-            answerWhenDone(requestId, coordinator.define(wanted, authorizer), () -> {});
+            answerWhenDone(requestId, coordinator.define(wanted, new UserAuthorizer(!terms.asQueue())), () -> {});
         });
     }
 
@@ -119,8 +121,18 @@ public final class SessionSubscriptions {
     }
 
     private final class UserAuthorizer implements SubscriptionCoordinator.Authorizer {
+        private final boolean mayReplace;
+
+        UserAuthorizer(boolean mayReplace) {
+            this.mayReplace = mayReplace;
+        }
+
         @Override
         public void checkCreate(SubscriptionDefinition wanted, boolean topicExists, boolean replaces) {
+            if (replaces && !mayReplace)
+                throw new ProtocolException(
+                        ErrorCode.SUBSCRIPTION_IN_USE,
+                        "the durable " + wanted.name() + " has just been changed; try again");
             if (!topicExists && !wanted.isPattern() && !GroupTopicNames.isDeadLetters(wanted.topic())) {
                 guard.require(Permission.CREATE, DestinationKind.TOPIC, wanted.topic());
                 topology.destinations().checkCreatable(DestinationKind.TOPIC, wanted.topic());

@@ -19,12 +19,23 @@ public final class Destinations {
     private final BrokerSettings settings;
     private final ShardState state;
     private final Journal journal;
+    private final ForeignNameGuard names;
     private Consumer<Destination> whenCreated = destination -> {};
 
     public Destinations(BrokerSettings settings, ShardState state, Journal journal) {
         this.settings = settings;
         this.state = state;
         this.journal = journal;
+        this.names = new ForeignNameGuard(settings.destinations(), state);
+    }
+
+    ForeignNameGuard names() {
+        return names;
+    }
+
+    /** A replica of release 0.3 could not serve their consumers after a failover. */
+    void requireSubscriptionQueues() {
+        journal.require(FeatureLevel.V3, "a virtual-topic or fully qualified queue name");
     }
 
     /**
@@ -45,6 +56,7 @@ public final class Destinations {
 
     public void checkCreatable(DestinationKind kind, String name) {
         if (kind.isTemporary() || TemporaryDestinations.isReserved(name)) throw noTemporary(name);
+        names.checkNew(kind, name);
         if (!createsOnFirstUse() && !(kind.isTopic() && GroupTopicNames.isGroupTopic(name))) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,

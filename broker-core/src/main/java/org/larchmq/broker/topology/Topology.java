@@ -73,6 +73,10 @@ public final class Topology {
         return subscriptions;
     }
 
+    public SubscriptionQueues subscriptionQueues() {
+        return new SubscriptionQueues(state, ownership, destinations);
+    }
+
     public Ownership ownership() {
         return ownership;
     }

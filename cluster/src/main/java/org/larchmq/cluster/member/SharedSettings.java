@@ -61,6 +61,7 @@ record SharedSettings(Map<String, String> values) {
         values.put("transactional.undecided", halves.undecided().text());
         values.put("transactional.max", "" + halves.max());
         values.put("destinations.createOnFirstUse", "" + broker.destinations().createOnFirstUse());
+        values.put("destinations.names", broker.destinations().names().text());
         return withDestinations(values, broker.destinations());
     }
 

@@ -1,5 +1,7 @@
 package org.larchmq.protocol.amqp;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -7,8 +9,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Answer.Presence;
+import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.NameSyntax;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Wildcards;
 import org.larchmq.protocol.amqp.message.NodeName;
@@ -58,12 +63,45 @@ final class AddressResolver {
 
     /** Resolves the address of a terminus. */
     void resolve(NodeName node, Use use, Consumer<Address> resolved, Consumer<Answer.Refused> refused) {
+        if (use != Use.REPLY && translates(node)) {
+            translate(node, use, resolved, refused);
+            return;
+        }
         DestinationKind kind = node.kind();
         String problem = use == Use.REPLY || (kind != null && kind.isTemporary())
                 ? null
-                : ForeignAddresses.problemOf(node.name(), use != Use.SEND && kind != DestinationKind.QUEUE);
+                : ForeignAddresses.problemOf(
+                        node.name(),
+                        use != Use.SEND && kind != DestinationKind.QUEUE,
+                        connection.endpoint().names());
         if (kind != null && problem == null) resolved.accept(new Address(kind, node.name()));
         else new Lookup(node, use, problem, resolved, refused).start();
+    }
+
+    /** Whether the name is read as an {@link ActiveMqName}. Such a name resolves to its queue, or to its subscription's topic. */
+    boolean translates(NodeName node) {
+        return connection.endpoint().names() == NameSyntax.ACTIVEMQ && ActiveMqName.isTranslated(node.name());
+    }
+
+    private void translate(NodeName node, Use use, Consumer<Address> resolved, Consumer<Answer.Refused> refused) {
+        DestinationKind kind = requireNonNullElse(node.kind(), DestinationKind.QUEUE);
+        ActiveMqName meant;
+        try {
+            meant = use == Use.SEND
+                    ? ActiveMqName.ofTarget(kind, node.name())
+                    : ActiveMqName.ofSource(kind, node.name());
+        } catch (ProtocolException e) {
+            refused.accept(new Answer.Refused(e.code(), e.getMessage()));
+            return;
+        }
+        if (node.kind() != null || meant.isSubscription())
+            resolved.accept(new Address(meant.kind(), meant.destination()));
+        else // a bare a::a is of the kind that a bare a would be
+        resolve(
+                    new NodeName(null, meant.destination()),
+                    use,
+                    found -> translate(node.or(found.kind()), use, resolved, refused),
+                    refused);
     }
 
     /** Resolves the address that a message names. */

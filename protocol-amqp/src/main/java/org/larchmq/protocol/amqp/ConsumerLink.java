@@ -35,6 +35,7 @@ import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.amqp.message.Addresses;
+import org.larchmq.protocol.amqp.message.NodeName;
 import org.larchmq.protocol.amqp.message.OutboundMessage;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
@@ -102,11 +103,15 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
 
     private void resolveSource(Source source) {
         boolean isShared = Capabilities.has(source.getCapabilities(), Capabilities.SHARED);
+        NodeName node = Addresses.parse(requireNonNullElse(source.getAddress(), ""))
+                .or(Capabilities.kindOf(source.getCapabilities()));
         resolve(
-                Addresses.parse(requireNonNullElse(source.getAddress(), ""))
-                        .or(Capabilities.kindOf(source.getCapabilities())),
+                node,
                 isShared ? AddressResolver.Use.SHARE : AddressResolver.Use.RECEIVE,
-                address -> translateAndOpen(SourceRequest.of(remote.getName(), source, address)));
+                address -> translateAndOpen(
+                        context.addresses().translates(node)
+                                ? SourceRequest.ofActiveMq(source, node, address)
+                                : SourceRequest.of(remote.getName(), source, address)));
     }
 
     /** A standby consumer would silently get its share of the messages. */
@@ -129,7 +134,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     private void translateAndOpen(SourceRequest wanted) {
         String selector = wanted.source().selector();
         ConsumerRequest.Terms terms = wanted.terms();
-        if (!terms.durable() || !ArtemisSelectors.hasArtemisIdentifier(selector)) {
+        if (!wanted.ownsSubscription() || !ArtemisSelectors.hasArtemisIdentifier(selector)) {
             open(wanted.withTranslatedSelector());
             return;
         }
@@ -427,7 +432,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         ConsumerRequest.Terms terms = requireNonNull(request).terms();
         consumer.close(
                 isUnseen ? GivenBack.UNSEEN : GivenBack.MAYBE_SEEN,
-                how == Ending.CLOSED && terms.durable() ? closed -> unsubscribe(terms, done) : done);
+                how == Ending.CLOSED && request.ownsSubscription() ? closed -> unsubscribe(terms, done) : done);
     }
 
     /** A link with a source only leaves a shared subscription that others still use. One without is a request to delete it. */

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.message.Wildcards;
+import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.NameSyntax;
 
 /** Recognizes names that have a special meaning in other brokers. A destination with such a name would silently do something else. */
 @NullMarked
@@ -12,6 +13,7 @@ final class ForeignAddresses {
     private static final String SUBSCRIBE =
             "receive from topic://TOPIC with a durable source and the capabilities 'shared' and 'global'";
     private static final String PREFIXES = "write queue://NAME or topic://NAME";
+    private static final String DEAD_LETTERS = "is another broker's dead-letter queue; receive from DLQ";
 
     private record Syntax(Pattern pattern, String problem) {
         Syntax(String pattern, String meaning, String remedy) {
@@ -19,29 +21,16 @@ final class ForeignAddresses {
         }
     }
 
+    /** Those of ActiveMQ Classic and Artemis are in {@link ActiveMqName}. */
     private static final List<Syntax> SYNTAXES = List.of(
-            new Syntax("::", "is a fully qualified queue name", "use a plain queue name, or " + SUBSCRIBE),
-            new Syntax("\\?[\\w.-]+=|;\\s*\\{", "has options", "remove them, since none is supported"),
-            new Syntax(",", "is a composite destination", "use a link for each destination"),
-            new Syntax("^Consumer\\..+\\.VirtualTopic\\.", "is the queue of a virtual topic", SUBSCRIBE),
+            new Syntax(";\\s*\\{", "has options", "remove them, since none is supported"),
             new Syntax("(?i)./(subscriptions|consumergroups)/.", "is the path of a subscription", SUBSCRIBE),
-            new Syntax(
-                    "(?i)/\\$deadletterqueue$|^ActiveMQ\\.DLQ$",
-                    "is another broker's dead-letter queue",
-                    "receive from DLQ"),
+            new Syntax(Pattern.compile("(?i)/\\$deadletterqueue$"), DEAD_LETTERS),
             new Syntax("^/(queues?|topic|exchanges?|amq/queue)/", "is another broker's path", PREFIXES),
-            new Syntax("(?i)^(anycast|multicast|queue|topic|dsub)://", "has an unknown or second prefix", PREFIXES),
             new Syntax("^amq\\.(topic|direct|fanout|match|headers)(/|$)", "is an exchange", PREFIXES),
             new Syntax("/[#+*>](/|$)", "has a wildcard between slashes", "separate words with dots, as in prices.*"),
-            new Syntax(
-                    "^(temp-(queue|topic)://|/temp-queue/)",
-                    "is another broker's temporary name",
-                    "use a dynamic terminus"),
-            new Syntax(
-                    "(^|/)\\$management$|^(\\$cbs|/management|activemq\\.(management|notifications))$"
-                            + "|^ActiveMQ\\.(Advisory|Statistics|Scheduler)\\.",
-                    "is a management node",
-                    "use the HTTP API"));
+            new Syntax("^/temp-queue/", "is another broker's temporary name", "use a dynamic terminus"),
+            new Syntax("(^|/)\\$management$|^(\\$cbs|/management)$", "is a management node", "use the HTTP API"));
 
     private ForeignAddresses() {}
 
@@ -50,13 +39,10 @@ final class ForeignAddresses {
      *
      * @param maySubscribe whether the name can be the source of a subscription, where wildcards work
      */
-    static @Nullable String problemOf(String name, boolean maySubscribe) {
+    static @Nullable String problemOf(String name, boolean maySubscribe, NameSyntax names) {
         for (Syntax syntax : SYNTAXES) if (syntax.pattern.matcher(name).find()) return syntax.problem;
-        List<String> words = Wildcards.words(name);
-        List<String> leading = words.subList(0, words.size() - 1);
-        boolean hasInnerTail = leading.contains(Wildcards.ZERO_OR_MORE) || leading.contains(Wildcards.ONE_OR_MORE);
-        if (!maySubscribe && (hasInnerTail || Wildcards.isPattern(name)))
-            return "has a wildcard, which works only for receiving from topics; name each destination";
-        return hasInnerTail ? "has '#' or '>' before its last word; use '*' for each word there" : null;
+        if (names == NameSyntax.ACTIVEMQ) return ActiveMqName.problemOf(name, maySubscribe);
+        if (name.equalsIgnoreCase(ActiveMqName.DEAD_LETTER_QUEUE)) return DEAD_LETTERS;
+        return ActiveMqName.problemOf(name.strip(), maySubscribe); // outer spaces only cause a warning
     }
 }

@@ -14,6 +14,7 @@ import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -21,6 +22,7 @@ import org.larchmq.message.Trail;
 import org.larchmq.message.Utf8;
 import org.larchmq.message.Wildcards;
 import org.larchmq.protocol.amqp.message.Addresses;
+import org.larchmq.protocol.amqp.message.NodeName;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.wire.Protocol;
@@ -67,6 +69,21 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
                 Termini.source(remote, address.kind(), terms, isBrowser, applied));
     }
 
+    /** Like {@link #of}, for an address that is an {@link ActiveMqName} and has resolved to the given one. */
+    static SourceRequest ofActiveMq(Source remote, NodeName node, Address resolved) {
+        if (!resolved.kind().isTopic()) return of("", remote, resolved);
+        DestinationKind kind = requireNonNullElse(node.kind(), DestinationKind.QUEUE);
+        ActiveMqName meant = ActiveMqName.ofSource(kind, node.name());
+        if (!meant.isSubscription()) meant = ActiveMqName.ofSource(DestinationKind.TOPIC, node.name());
+        SourceRequest asked = of("", remote, new Address(kind, resolved.name()));
+        meant.checkConsumer(asked.isBrowser, asked.terms.noLocal());
+        return new SourceRequest(
+                new ConsumerRequest.Source(resolved.kind(), resolved.name(), asked.source.selector(), true),
+                ConsumerRequest.Terms.ofQueue(meant.subscription()),
+                false,
+                asked.echo);
+    }
+
     /** Leaving a filter out of the attach would conform to the specification, but the common clients do not check that. */
     private static ProtocolException unknownFilter(Symbol key) {
         return new ProtocolException(
@@ -111,6 +128,11 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
         String selector = ArtemisSelectors.translate(source.selector());
         return new SourceRequest(
                 new ConsumerRequest.Source(source.kind(), source.name(), selector, true), terms, isBrowser, echo);
+    }
+
+    /** Whether the link's selector is that of a durable subscription, and closing the link deletes that. */
+    boolean ownsSubscription() {
+        return terms.durable() && !terms.asQueue();
     }
 
     boolean needsClientId() {

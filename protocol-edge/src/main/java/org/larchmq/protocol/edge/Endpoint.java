@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.message.NameSyntax;
 import org.larchmq.protocol.net.ConnectionMemory;
 import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.protocol.net.Listener;
@@ -39,6 +40,7 @@ public final class Endpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
 
     private final BrokerSettings.Network settings;
+    private final NameSyntax names;
     private final Logins logins;
     private final About about;
     private final EventLoop shardLoop;
@@ -86,6 +88,7 @@ public final class Endpoint implements AutoCloseable {
             long memoryBytes,
             Consumer<RuntimeException> failures) {
         this.settings = settings.network();
+        this.names = settings.destinations().names();
         this.logins = Logins.of(settings);
         this.about = about;
 
@@ -123,6 +126,10 @@ public final class Endpoint implements AutoCloseable {
     public void accept(Listener listener, Supplier<ChannelHandler> handlers) {
         listeners.add(listener);
         listener.accept(handlers, this::shardFailed);
+    }
+
+    public NameSyntax names() {
+        return names;
     }
 
     /** The first port that clients connect to. */

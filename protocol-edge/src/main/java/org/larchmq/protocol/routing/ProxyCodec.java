@@ -39,6 +39,9 @@ import org.larchmq.message.ProtocolException;
  */
 @NullMarked
 public final class ProxyCodec {
+    /** Takes the place of the group start, so that a shard of release 0.3 refuses the request instead of replacing a subscription. */
+    private static final String AS_QUEUE = "AS_QUEUE";
+
     private ProxyCodec() {}
 
     public static ByteWriter put(ByteWriter out, boolean flag) {
@@ -54,7 +57,10 @@ public final class ProxyCodec {
     }
 
     public static <E extends Enum<E>> E constant(ByteReader in, Class<E> type) {
-        String name = in.getString();
+        return constant(in.getString(), type);
+    }
+
+    private static <E extends Enum<E>> E constant(String name, Class<E> type) {
         try {
             return Enum.valueOf(type, name);
         } catch (IllegalArgumentException e) {
@@ -162,18 +168,22 @@ public final class ProxyCodec {
         out.putString(terms.name());
         for (boolean flag : new boolean[] {terms.durable(), terms.shared(), terms.noLocal(), terms.global()})
             put(out, flag);
-        return put(out, terms.groupStart());
+        return terms.asQueue() ? out.putString(AS_QUEUE) : put(out, terms.groupStart());
     }
 
     public static Terms terms(ByteReader in) {
+        Terms plain = new Terms(in.getString(), flag(in), flag(in), flag(in), flag(in));
+        String start = in.getString();
+        if (start.equals(AS_QUEUE)) return Terms.ofQueue(plain.name());
         return new Terms(
-                in.getString(),
-                flag(in),
-                flag(in),
-                flag(in),
+                plain.name(),
+                plain.durable(),
+                plain.shared(),
+                plain.noLocal(),
                 Optional.empty(),
-                flag(in),
-                constant(in, ConsumerRequest.GroupStart.class));
+                plain.global(),
+                constant(start, ConsumerRequest.GroupStart.class),
+                false);
     }
 
     static void put(ByteWriter out, OnReturn outcome) {

@@ -76,12 +76,14 @@ final class ConsumerFrames implements FrameFamily {
             broker.openBrowser(frame.requestId(), frame.consumerId(), source);
             return;
         }
-        var terms = new ConsumerRequest.Terms(
-                frame.subscription(),
-                frame.has(CreateConsumer.DURABLE),
-                frame.has(CreateConsumer.SHARED),
-                frame.has(CreateConsumer.NO_LOCAL),
-                frame.resumeToken());
+        var terms = frame.has(CreateConsumer.AS_QUEUE)
+                ? ConsumerRequest.Terms.ofQueue(frame.subscription())
+                : new ConsumerRequest.Terms(
+                        frame.subscription(),
+                        frame.has(CreateConsumer.DURABLE),
+                        frame.has(CreateConsumer.SHARED),
+                        frame.has(CreateConsumer.NO_LOCAL),
+                        frame.resumeToken());
         if (type == FrameType.DEFINE_SUBSCRIPTION) {
             broker.defineSubscription(frame.requestId(), source, terms);
             return;

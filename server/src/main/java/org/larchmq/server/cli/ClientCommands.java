@@ -26,6 +26,7 @@ import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.NameSyntax;
 import org.larchmq.message.TextFiles;
 import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.monitor.Address;
@@ -43,12 +44,17 @@ final class ClientCommands {
     private ClientCommands() {}
 
     static ConnectionFactory connectionFactory(String url) throws NamingException {
-        var environment = Map.of(
+        return connectionFactory(url, Map.of());
+    }
+
+    static ConnectionFactory connectionFactory(String url, Map<String, String> options) throws NamingException {
+        var environment = new Hashtable<>(Map.of(
                 Context.INITIAL_CONTEXT_FACTORY,
                 "org.larchmq.jms.LarchInitialContextFactory",
                 Context.PROVIDER_URL,
-                url);
-        return (ConnectionFactory) new InitialContext(new Hashtable<>(environment)).lookup("ConnectionFactory");
+                url));
+        options.forEach((name, value) -> environment.put("connection.ConnectionFactory." + name, value));
+        return (ConnectionFactory) new InitialContext(environment).lookup("ConnectionFactory");
     }
 
     private abstract static class Connected implements Callable<Integer> {
@@ -75,6 +81,12 @@ final class ClientCommands {
                 paramLabel = "DIR",
                 description = "The broker's data directory, instead of --url and --user.")
         private Path directory;
+
+        @Option(
+                names = "--names",
+                paramLabel = "SYNTAX",
+                description = "The client option 'names': literal or activemq.")
+        private String names;
 
         @Override
         public final Integer call() throws IOException, NamingException, JMSException {
@@ -104,16 +116,27 @@ final class ClientCommands {
                         "--data names a broker and logs in as its owner, so --url and --user would be ignored. Remedy:"
                                 + " give either --data or those");
             }
-            if (directory != null) return OwnerConnection.open(directory, JMSContext.CLIENT_ACKNOWLEDGE);
+            Map<String, String> options = options();
+            if (directory != null) return OwnerConnection.open(directory, options, JMSContext.CLIENT_ACKNOWLEDGE);
             ConnectionFactory factory;
             try {
-                factory = connectionFactory(urlOrDefault());
+                factory = connectionFactory(urlOrDefault(), options);
             } catch (ConfigurationException e) {
                 Throwable reason = Objects.requireNonNullElse(e.getRootCause(), e);
                 throw new CommandException(ExitCodes.USAGE, "--url: " + reason.getMessage(), e);
             }
             if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
             return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
+        }
+
+        private Map<String, String> options() {
+            try {
+                return names == null
+                        ? Map.of()
+                        : Map.of("names", NameSyntax.parse(names).text());
+            } catch (IllegalArgumentException e) {
+                throw new CommandException(ExitCodes.USAGE, "--names " + e.getMessage(), e);
+            }
         }
 
         /** Other commands go to the current context, so the default would surprise with another broker. */

@@ -35,10 +35,11 @@ final class OwnerConnection {
 
     private OwnerConnection() {}
 
-    static JMSContext open(Path directory, int sessionMode) throws IOException, NamingException {
+    static JMSContext open(Path directory, Map<String, String> options, int sessionMode)
+            throws IOException, NamingException {
         RunningBroker local = BrokerTarget.in(directory);
         if (!needsOtherBrokers(directory, local))
-            return ClientCommands.connectionFactory(local.address())
+            return ClientCommands.connectionFactory(local.address(), options)
                     .createContext(Caller.OWNER, local.secret(), sessionMode);
         String id = UUID.randomUUID().toString();
         String password = LocalSecret.random().text();
@@ -49,7 +50,8 @@ final class OwnerConnection {
         // with TLS, the other brokers' plaintext ports are on their own loopback
         TlsFiles tls = Directory.tlsOf(directory);
         String url = tls == null || "".equals(tlsAddress) ? local.address() : "tls://" + tlsAddress + options(tls);
-        return ClientCommands.connectionFactory(url).createContext(OwnerLogins.PREFIX + id, password, sessionMode);
+        return ClientCommands.connectionFactory(url, options)
+                .createContext(OwnerLogins.PREFIX + id, password, sessionMode);
     }
 
     /** Creates the temporary login. That needs a leader, so it waits for an election that is in progress. */

@@ -32,6 +32,7 @@ import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
+import org.larchmq.message.NameSyntax;
 import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 import org.larchmq.protocol.connection.ProtocolPort;
@@ -226,7 +227,9 @@ public final class Configuration {
                     tls(dataDirectory),
                     store(),
                     limits(),
-                    new Destinations(isOn(SettingKeys.CREATE_ON_FIRST_USE), ofAllDestinations(), destinationRules()),
+                    new Destinations(
+                            isOn(SettingKeys.CREATE_ON_FIRST_USE), ofAllDestinations(), destinationRules(), (NameSyntax)
+                                    parsed(SettingKeys.DESTINATION_NAMES)),
                     new Schedule(wholeNumber(SettingKeys.MAX_DELAYED)),
                     halves(),
                     authenticator);

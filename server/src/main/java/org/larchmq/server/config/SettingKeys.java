@@ -27,6 +27,7 @@ import org.larchmq.broker.settings.EditDistance;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.cluster.member.ClusterSettings;
+import org.larchmq.message.NameSyntax;
 
 /**
  * The table of all settings, in the order in which they are documented. The commented {@code larchmq.yaml},
@@ -380,6 +381,12 @@ public final class SettingKeys {
             true,
             "Auto-creates queues and topics on first use; if false, the client gets an"
                     + " InvalidDestinationException.");
+    static final SettingKey DESTINATION_NAMES = key(
+            "destinations.names",
+            SettingType.NAMES,
+            NameSyntax.LITERAL,
+            "With activemq, Consumer.A.VirtualTopic.X and address::queue name subscriptions in AMQP and in"
+                    + " operations, and no client creates a destination with ActiveMQ's syntax.");
 
     static final SettingKey ANONYMOUS = key(
             "security.anonymous",

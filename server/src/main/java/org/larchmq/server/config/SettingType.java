@@ -5,6 +5,7 @@ import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.message.Compression;
+import org.larchmq.message.NameSyntax;
 import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 
@@ -18,6 +19,7 @@ public enum SettingType {
     DURATION("duration"),
     DURATIONS("durations"),
     FLUSH("sync or async"),
+    NAMES("literal or activemq"),
     UNDECIDED("deadLetter, keep or rollback"),
     CERTIFICATES("no, asked or required"),
     COMPRESSIONS("none, lz4, zstd or lz4,zstd");
@@ -62,6 +64,8 @@ public enum SettingType {
             case DURATIONS:
                 for (String duration : TextValues.list(text)) Units.durationMillis(duration);
                 return text;
+            case NAMES:
+                return NameSyntax.parse(text);
             case FLUSH:
                 for (Flush flush : Flush.values()) {
                     if (TextValues.isKeyword(text, flush.name())) return flush;
@@ -102,6 +106,7 @@ public enum SettingType {
         if (value instanceof Flush || value instanceof ClientCertificates) {
             return ((Enum<?>) value).name().toLowerCase(Locale.ROOT);
         }
+        if (value instanceof NameSyntax names) return names.text();
         if (this == UNDECIDED) return ((Undecided) value).text();
         if (this == COMPRESSIONS) return Compression.text(((Number) value).intValue());
         return value.toString();

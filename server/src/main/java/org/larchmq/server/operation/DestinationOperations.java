@@ -161,7 +161,8 @@ public final class DestinationOperations {
     private static Outcome create(Call call) {
         Address address = call.get(DESTINATION);
         boolean isNew = call.change(changes -> changes.create(address.isTopic(), address.name()));
-        return Outcome.of(isNew ? "Created " + address : address + " exists already");
+        return Outcome.of(
+                isNew ? "Created " + address + NameTranslation.warningFor(address) : address + " exists already");
     }
 
     private static Outcome delete(Call call) {
@@ -184,7 +185,11 @@ public final class DestinationOperations {
         String loss = call.change(changes -> changes.checkSetting(pattern, call.get(SETTING), call.get(VALUE)));
         if (!call.isDryRun()) call.change(changes -> changes.set(pattern, call.get(SETTING), call.get(VALUE)));
         String what = call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE);
-        return call.outcome("set", "Set", loss.isEmpty() ? what : what + "; " + loss, 0);
+        return call.outcome(
+                "set",
+                "Set",
+                (loss.isEmpty() ? what : what + "; " + loss) + NameTranslation.warningForSetting(call.get(PATTERN)),
+                0);
     }
 
     private static Outcome unset(Call call) {

@@ -34,7 +34,7 @@ public final class Gateway {
      * @throws AdminException whatever goes wrong
      */
     public Object call(Operation operation, Caller caller, String token, Map<String, Object> arguments) {
-        Call call = new Call(operation, caller, token, arguments, services);
+        Call call = NameTranslation.apply(new Call(operation, caller, token, arguments, services));
         boolean isFollower = services.node().phase() == Node.Phase.FOLLOWING;
         return call(call, isFollower && !call.isLocal());
     }

@@ -129,6 +129,7 @@ class ConfigurationTest {
         texts.put("cluster.keepForReplicas", "62");
         texts.put("cluster.catchUpRate", "64MiB");
         texts.put("destinations.createOnFirstUse", "false");
+        texts.put("destinations.names", "activemq");
         texts.put("security.anonymous", "false");
         texts.put("security.usersFile", "other.yaml");
         texts.put("security.mechanisms", "PLAIN");
@@ -191,6 +192,7 @@ class ConfigurationTest {
                         new GroupSettings(63, "dns:e", "f", Password.inFile(Path.of("/g"))),
                         "east"));
         assertThat(settings.destinations().createOnFirstUse()).isFalse();
+        assertThat(settings.destinations().names().text()).isEqualTo("activemq");
         assertThat(configuration.anonymousAllowed()).isFalse();
         assertThat(configuration.security(DATA))
                 .usingRecursiveComparison()
@@ -313,7 +315,7 @@ class ConfigurationTest {
                 case SIZE -> "8388607TiB";
                 case DURATION -> "999999999d";
                 case DURATIONS -> "";
-                case TEXT, LIST, SWITCH, FLUSH, UNDECIDED, CERTIFICATES, COMPRESSIONS -> "";
+                case TEXT, LIST, SWITCH, FLUSH, NAMES, UNDECIDED, CERTIFICATES, COMPRESSIONS -> "";
             };
             if (absurd.isEmpty()) continue;
             Map<String, String> texts = Map.of("cluster.name", "shop", key.name(), absurd);

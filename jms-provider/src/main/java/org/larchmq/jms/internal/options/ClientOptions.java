@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocketFactory;
 import org.larchmq.message.Compression;
+import org.larchmq.message.NameSyntax;
 import org.larchmq.message.TextValues;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.Password;
@@ -167,6 +168,10 @@ public final class ClientOptions {
 
     public boolean discardExpired() {
         return (Boolean) value(Option.DISCARD_EXPIRED);
+    }
+
+    public NameSyntax names() {
+        return NameSyntax.parse(text(Option.NAMES));
     }
 
     public boolean deliveryDetails() {

@@ -69,6 +69,8 @@ public enum Option {
     /** Whether an open connection keeps the JVM alive when the application's own threads have ended. */
     KEEP_ALIVE("keepAlive", Kind.FLAG, "false", 0, 0),
 
+    /** Whether destination names are literal, or mean what they do in ActiveMQ Classic and Artemis. */
+    NAMES("names", "literal", List.of("literal", "activemq")),
     /** How bodies of messages are compressed when they are sent: none, lz4 or zstd. */
     COMPRESSION("compression", "none", List.of("none", "lz4", "zstd")),
     /** Bodies below this size stay as they are. */

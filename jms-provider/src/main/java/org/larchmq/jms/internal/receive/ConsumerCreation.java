@@ -19,6 +19,7 @@ public final class ConsumerCreation {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerCreation.class);
     private static final int RESUME_VERSION = 5;
     private static final int WILDCARD_VERSION = 5;
+    private static final int AS_QUEUE_VERSION = 6;
 
     private final CreateConsumer frame;
     private final boolean resumes;
@@ -40,6 +41,8 @@ public final class ConsumerCreation {
 
     /** Returns the encoder of the request, given its id. */
     public BiConsumer<Integer, ByteWriter> request(Transport to) throws JMSException {
+        if (frame.has(CreateConsumer.AS_QUEUE))
+            to.require(AS_QUEUE_VERSION, "consuming '" + frame.subscription() + "' with names=activemq");
         int flags = flagsFor(to);
         Token last = token;
         String text = last != null && last.storeId.equals(to.welcome().storeId()) ? last.text : "";

@@ -26,6 +26,7 @@ import org.larchmq.wire.ClientIdentity;
 final class ConnectionCore {
     private final ClientOptions options;
     private final ObjectTrust trust;
+    private final DestinationNames names;
     private final Clock clock;
     private final CompressionChoice compression;
     private final Consumer<JMSException> giveUp;
@@ -45,6 +46,7 @@ final class ConnectionCore {
         this.clock = clock;
         this.giveUp = giveUp;
         options = uri.options();
+        names = new DestinationNames(options.names());
         trust = new ObjectTrust(options.trustedPackages());
         compression = new CompressionChoice(options.compression(), options.compressionMinBytes());
         clientId = new ClientId(options.clientId());
@@ -60,6 +62,10 @@ final class ConnectionCore {
 
     ClientOptions options() {
         return options;
+    }
+
+    DestinationNames names() {
+        return names;
     }
 
     ObjectTrust trust() {

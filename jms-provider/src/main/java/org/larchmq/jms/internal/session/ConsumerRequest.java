@@ -4,6 +4,7 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
@@ -25,7 +26,9 @@ record ConsumerRequest(LarchDestination from, String selector, boolean noLocal, 
         PLAIN(0),
         DURABLE(CreateConsumer.DURABLE),
         SHARED(CreateConsumer.SHARED),
-        SHARED_DURABLE(CreateConsumer.SHARED | CreateConsumer.DURABLE);
+        SHARED_DURABLE(CreateConsumer.SHARED | CreateConsumer.DURABLE),
+        /** See {@link ActiveMqName}. */
+        AS_QUEUE(CreateConsumer.SHARED | CreateConsumer.DURABLE | CreateConsumer.AS_QUEUE);
 
         private final int flags;
 
@@ -82,6 +85,13 @@ record ConsumerRequest(LarchDestination from, String selector, boolean noLocal, 
                         ? "the destination is null"
                         : "the destination belongs to another provider: "
                                 + destination.getClass().getName());
+    }
+
+    /** The JMSDestination of the received messages. */
+    LarchDestination shownDestination() {
+        boolean isVirtual =
+                kind == Kind.AS_QUEUE && new ActiveMqName(from.kind(), from.name(), subscription).isOfVirtualTopic();
+        return isVirtual ? LarchDestination.of(DestinationKind.QUEUE, subscription) : from;
     }
 
     /** Whether no other consumer could ever get the messages: a topic's subscriber that ends with its consumer. */

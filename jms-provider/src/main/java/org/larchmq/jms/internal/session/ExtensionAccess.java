@@ -62,7 +62,7 @@ public final class ExtensionAccess {
             try {
                 if (message == null) throw JmsErrors.messageFormat("the message is null");
                 SendOptions how = SendOptions.DEFAULTS.with(deliveryMode, priority, timeToLive);
-                messages.add(new BatchMessage(ConsumerRequest.own(to), message, how));
+                messages.add(new BatchMessage(session.connection().names().target(to), message, how));
             } catch (JMSException e) {
                 throw JmsErrors.atIndex(messages.size(), e);
             }

@@ -42,7 +42,7 @@ public final class HalfAccess {
         public Preparation add(Destination to, Message message, int deliveryMode, int priority, long timeToLive)
                 throws JMSException {
             SendOptions how = SendOptions.DEFAULTS.with(deliveryMode, priority, timeToLive);
-            messages.add(new BatchMessage(ConsumerRequest.own(to), message, how));
+            messages.add(new BatchMessage(session.connection().names().target(to), message, how));
             return this;
         }
 

@@ -36,7 +36,10 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
     /** Makes the consumer at the broker. */
     static LarchConsumer open(SessionCore session, ConsumerRequest request) throws JMSException {
         session.connection().checkMayConsume(request.from());
-        LarchConsumer made = new LarchConsumer(session, ConsumerAttachments.open(session, request), request);
+        LarchConsumer made = new LarchConsumer(
+                session,
+                ConsumerAttachments.open(session, session.connection().names().resolve(request)),
+                request);
         session.consumers().add(made);
         if (session.isClosed()) made.markClosed();
         return made;

@@ -176,7 +176,7 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
             core.connection().clientId().markUsed();
             return new LarchProducer(core, null);
         }
-        LarchDestination own = ConsumerRequest.own(destination);
+        LarchDestination own = core.connection().names().target(destination);
         core.sender().checkAccepted(own);
         return new LarchProducer(core, own);
     }

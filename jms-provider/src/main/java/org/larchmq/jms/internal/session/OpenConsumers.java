@@ -51,7 +51,7 @@ final class OpenConsumers {
         ClientOptions own = lends && options.prefetch() == 0
                 ? options.with(Option.PREFETCH, "1")
                 : options; // no receiver would ask
-        ConsumerInbox consumer = new ConsumerInbox(id, inbox, request.from(), tracked, own);
+        ConsumerInbox consumer = new ConsumerInbox(id, inbox, request.shownDestination(), tracked, own);
         consumer.setShared(!request.from().kind().isTopic() || (request.flags() & CreateConsumer.SHARED) != 0);
         int handling = tracked ? 0 : CreateConsumer.UNTRACKED;
         int details = options.deliveryDetails() ? CreateConsumer.DETAILS : 0;

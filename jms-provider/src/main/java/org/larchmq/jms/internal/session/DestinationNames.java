@@ -1,0 +1,95 @@
+package org.larchmq.jms.internal.session;
+
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.jms.destination.LarchDestination;
+import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.NameSyntax;
+import org.larchmq.message.ProtocolException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the option {@code names} where a destination is used, so it does not matter who created the object. Thread-safe. */
+@NullMarked
+final class DestinationNames {
+    private static final Logger LOG = LoggerFactory.getLogger(DestinationNames.class);
+    private static final int MAX_REMEMBERED = 1_000;
+    /** For all connections, because some applications open one for each message. */
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
+    private final NameSyntax syntax;
+    /** A producer without a destination asks for each message. */
+    private final Map<LarchDestination, LarchDestination> targets = new ConcurrentHashMap<>();
+
+    DestinationNames(NameSyntax syntax) {
+        this.syntax = syntax;
+    }
+
+    /** Returns where a message for this destination goes. */
+    LarchDestination target(Destination destination) throws JMSException {
+        LarchDestination named = ConsumerRequest.own(destination);
+        LarchDestination target = named.kind().isTemporary() ? named : targets.get(named);
+        if (target != null) return target;
+        try {
+            target = isLiteral(named, false) ? named : destinationOf(ActiveMqName.ofTarget(named.kind(), named.name()));
+        } catch (ProtocolException e) {
+            throw JmsErrors.refused(e.code(), e.getMessage());
+        }
+        if (targets.size() >= MAX_REMEMBERED) targets.clear();
+        targets.put(named, target);
+        return target;
+    }
+
+    LarchDestination browsed(Destination queue) throws JMSException {
+        LarchDestination named = ConsumerRequest.own(queue);
+        return isLiteral(named, false) ? named : destinationOf(source(named, true, false));
+    }
+
+    /** Returns what to ask the broker for. A subscription queue's name takes the place of a shared subscription's. */
+    ConsumerRequest resolve(ConsumerRequest asked) throws JMSException {
+        LarchDestination named = asked.from();
+        if (isLiteral(named, named.kind().isTopic())) return asked;
+        ActiveMqName meant = source(named, false, asked.noLocal());
+        if (!meant.isSubscription())
+            return new ConsumerRequest(
+                    destinationOf(meant), asked.selector(), asked.noLocal(), asked.kind(), asked.subscription());
+        if (asked.kind() == ConsumerRequest.Kind.DURABLE)
+            throw JmsErrors.invalidDestination(
+                    "'" + named.name() + "' names a shared durable subscription, so it cannot have an"
+                            + " unshared one; use createConsumer");
+        return new ConsumerRequest(
+                destinationOf(meant), asked.selector(), false, ConsumerRequest.Kind.AS_QUEUE, meant.subscription());
+    }
+
+    private static ActiveMqName source(LarchDestination named, boolean isBrowser, boolean noLocal) throws JMSException {
+        try {
+            ActiveMqName meant = ActiveMqName.ofSource(named.kind(), named.name());
+            meant.checkConsumer(isBrowser, noLocal);
+            return meant;
+        } catch (ProtocolException e) {
+            throw JmsErrors.refused(e.code(), e.getMessage());
+        }
+    }
+
+    private static LarchDestination destinationOf(ActiveMqName meant) {
+        return LarchDestination.of(meant.kind(), meant.destination());
+    }
+
+    /** Warns if the name is taken literally although it has ActiveMQ's syntax. */
+    private boolean isLiteral(LarchDestination named, boolean maySubscribe) {
+        if (named.kind().isTemporary()) return true;
+        if (syntax == NameSyntax.ACTIVEMQ) return false;
+        String problem = ActiveMqName.problemOf(named.name(), maySubscribe);
+        if (problem != null && WARNED.size() < MAX_REMEMBERED && WARNED.add(named.name()))
+            LOG.warn(
+                    "LMQ657 The name '{}' is taken literally. If it was written for ActiveMQ, it {}",
+                    named.name(),
+                    problem);
+        return true;
+    }
+}

@@ -1,0 +1,97 @@
+package org.larchmq.server.operation;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.NameSyntax;
+import org.larchmq.message.Names;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Trail;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+
+/**
+ * Applies {@code destinations.names} to a call, before it is authorized or relayed. Only bare names are translated. Listings, the
+ * console and exports write the prefix, so a queue that literally has such a name is never mistaken for a subscription.
+ */
+@NullMarked
+final class NameTranslation {
+    private static final List<String> SOURCES = List.of("queue", "destination");
+    private static final List<String> ADDRESSES = List.of("queue", "destination", "target", "origin", "pattern");
+
+    private NameTranslation() {}
+
+    static Call apply(Call asked) {
+        if (asked.services().node().settings().destinations().names() != NameSyntax.ACTIVEMQ) return asked;
+        Call call = asked;
+        for (String parameter : ADDRESSES) {
+            if (has(call, parameter)
+                    && call.arguments().get(parameter) instanceof String text
+                    && ActiveMqName.isTranslated(Trail.cut(text, Names.MAX_NAME_BYTES))
+                    && Address.parse(text).name().equals(text)) call = translate(call, parameter, read(text));
+        }
+        return call;
+    }
+
+    private static ActiveMqName read(String text) {
+        try {
+            return ActiveMqName.ofSource(DestinationKind.QUEUE, text);
+        } catch (ProtocolException e) {
+            throw AdminError.BAD_REQUEST.because(e.getMessage(), "correct it, or put queue:// before a literal name");
+        }
+    }
+
+    private static boolean has(Call call, String parameter) {
+        return call.operation().parameters().stream()
+                .anyMatch(each -> each.name().equals(parameter));
+    }
+
+    private static Call translate(Call call, String parameter, ActiveMqName meant) {
+        Operation operation = call.operation();
+        Map<String, Object> arguments = new LinkedHashMap<>(call.arguments());
+        String address = new Address(meant.kind().isTopic(), meant.destination()).toString();
+        arguments.remove(parameter);
+        Map<String, Object> added;
+        if (!meant.isSubscription()) {
+            added = Map.of(parameter, address);
+        } else if (operation.name().equals("destination create")) {
+            operation = Operations.named("subscription create");
+            added = Map.of("topic", address, "name", meant.subscription(), "client", "");
+        } else if (operation.name().equals("destination delete")) {
+            operation = Operations.named("subscription delete");
+            added = Map.of("name", meant.subscription(), "client", "");
+        } else if (SOURCES.contains(parameter) && has(call, "subscription") && has(call, "client")) {
+            added = Map.of(parameter, address, "subscription", meant.subscription(), "client", "");
+        } else {
+            throw AdminError.BAD_REQUEST.because(
+                    "'" + meant.subscription() + "' is a subscription, and '" + operation.name()
+                            + "' needs a destination as its " + parameter,
+                    "name a queue or a whole topic, such as " + address
+                            + "; 'larchmq subscription list' shows the subscription");
+        }
+        added.forEach((name, value) -> {
+            if (arguments.put(name, value) != null)
+                throw AdminError.BAD_REQUEST.because(
+                        "'" + meant.subscription() + "' already names a subscription", "leave '" + name + "' out");
+        });
+        return new Call(operation, call.caller(), call.token(), arguments, call.services());
+    }
+
+    /** Returns a sentence to append to the outcome of a call that took a name with ActiveMQ's syntax literally; else nothing. */
+    static String warningFor(Address literal) {
+        String problem = ActiveMqName.problemOf(literal.name(), false);
+        return problem == null
+                ? ""
+                : ". Warning: the name is taken literally. If it was written for ActiveMQ, it " + problem;
+    }
+
+    /** Like {@link #warningFor}, for the pattern of a setting. */
+    static String warningForSetting(Address pattern) {
+        return ActiveMqName.isTranslated(pattern.name())
+                ? ". Warning: this applies to no subscription; a subscription has the settings of its topic"
+                : "";
+    }
+}

@@ -1,0 +1,157 @@
+package org.larchmq.message;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a destination name of ActiveMQ Classic or Artemis means here. Clients, protocols and operations all use this class.
+ *
+ * <p>A queue that a topic feeds there is a <i>subscription queue</i> here: a shared durable subscription without a client id, which
+ * has the whole text as its name.
+ *
+ * @param subscription empty unless the name is that of a subscription queue
+ */
+@NullMarked
+public record ActiveMqName(DestinationKind kind, String destination, String subscription) {
+    /** Classic's default dead-letter queue. It is an ordinary name, which a configuration may use for the same purpose. */
+    public static final String DEAD_LETTER_QUEUE = "ActiveMQ.DLQ";
+
+    private static final int MAX_QUOTED_CHARS = 100;
+    private static final String SEPARATOR = "::";
+    private static final Pattern VIRTUAL = Pattern.compile("Consumer\\.(?![*>#]\\.)[^.]+\\.(VirtualTopic\\..+)");
+    private static final Pattern LIKE_VIRTUAL = Pattern.compile("^Consumer\\..+\\.VirtualTopic\\.");
+    private static final String ENABLE =
+            "; to consume it as a shared subscription, give Java clients the option names=activemq,"
+                    + " and set destinations.names to activemq for AMQP clients";
+
+    private record Syntax(Pattern pattern, String problem) {
+        Syntax(String pattern, String problem) {
+            this(Pattern.compile(pattern), problem);
+        }
+    }
+
+    private static final List<Syntax> UNSUPPORTED = List.of(
+            new Syntax(
+                    "\\?[\\w.-]+=",
+                    "has options; remove them, and use client options such as prefetch, or destination"
+                            + " settings such as consumers.exclusive and lastValue.key"),
+            new Syntax(",", "is a composite destination; use a producer or consumer for each destination"),
+            new Syntax(
+                    "(?i)^(anycast|multicast|queue|topic|dsub)://",
+                    "has an unknown or second prefix; write queue://NAME or topic://NAME"),
+            new Syntax(
+                    "^temp-(queue|topic)://",
+                    "is another broker's temporary name; create a temporary destination"
+                            + " (in AMQP, a dynamic terminus), and pass it as the reply-to address"),
+            new Syntax(
+                    "^(activemq\\.(management|notifications)|ActiveMQ\\.Agent)$|^ActiveMQ\\.(Advisory|Statistics|Scheduler)\\.",
+                    "is a management node; use the HTTP API"),
+            new Syntax(
+                    "^VirtualTopic\\.Mirror\\.",
+                    "is the mirror of a queue; set retention.time on that queue, and browse its retained messages"),
+            new Syntax("^ | $", "begins or ends with a space, which ActiveMQ ignores; remove it"));
+
+    /**
+     * Reads the name of a consumer's source.
+     *
+     * @throws ProtocolException INVALID_DESTINATION if it asks for something that LarchMQ does not have
+     */
+    public static ActiveMqName ofSource(DestinationKind kind, String name) {
+        if (kind.isTemporary()) return new ActiveMqName(kind, name, "");
+        refuseIf(name, unsupportedSyntaxIn(name));
+        ActiveMqName meant = split(kind, name);
+        if (isTranslated(meant.destination))
+            throw refusal(
+                    name,
+                    "is neither ADDRESS::QUEUE nor a queue Consumer.NAME.VirtualTopic.TOPIC with one word as"
+                            + " NAME; write TOPIC::NAME for a subscription");
+        refuseIf(name, problemOf(meant.destination, meant.kind.isTopic()));
+        return meant;
+    }
+
+    /** Like {@link #ofSource}, for the name that a message is sent to. */
+    public static ActiveMqName ofTarget(DestinationKind kind, String name) {
+        ActiveMqName meant = ofSource(kind, name);
+        if (meant.isSubscription())
+            throw meant.unsupported("takes no messages of its own; send to the topic, for all of its subscriptions");
+        refuseIf(name, wildcardProblemOf(meant.destination, false));
+        return meant;
+    }
+
+    private static ActiveMqName split(DestinationKind kind, String name) {
+        String[] parts = name.split(SEPARATOR, -1);
+        if (parts.length == 2 && !parts[0].isEmpty() && !parts[1].isEmpty()) {
+            boolean isAnycast = !kind.isTopic() && parts[0].equals(parts[1]);
+            return isAnycast ? split(kind, parts[0]) : new ActiveMqName(DestinationKind.TOPIC, parts[0], name);
+        }
+        Matcher virtual = VIRTUAL.matcher(name);
+        return !kind.isTopic() && virtual.matches()
+                ? new ActiveMqName(DestinationKind.TOPIC, virtual.group(1), name)
+                : new ActiveMqName(kind, name, "");
+    }
+
+    /** Whether the name looks like a fully qualified queue name or the queue of a virtual topic. */
+    public static boolean isTranslated(String name) {
+        return name.contains(SEPARATOR) || LIKE_VIRTUAL.matcher(name).find();
+    }
+
+    /**
+     * Says what is wrong with taking a name literally and what to do, as the rest of a sentence; null for an ordinary name.
+     *
+     * @param maySubscribe whether the name can be the source of a subscription, where wildcards work
+     */
+    public static @Nullable String problemOf(String name, boolean maySubscribe) {
+        String unsupported = unsupportedSyntaxIn(name);
+        if (unsupported != null) return unsupported;
+        if (!isTranslated(name)) return wildcardProblemOf(name, maySubscribe);
+        return (name.contains(SEPARATOR) ? "is a fully qualified queue name" : "is the queue of a virtual topic")
+                + ENABLE;
+    }
+
+    private static @Nullable String unsupportedSyntaxIn(String name) {
+        for (Syntax syntax : UNSUPPORTED) if (syntax.pattern.matcher(name).find()) return syntax.problem;
+        return null;
+    }
+
+    private static @Nullable String wildcardProblemOf(String name, boolean maySubscribe) {
+        List<String> words = Wildcards.words(name);
+        List<String> leading = words.subList(0, words.size() - 1);
+        boolean hasInnerTail = leading.contains(Wildcards.ZERO_OR_MORE) || leading.contains(Wildcards.ONE_OR_MORE);
+        if (!maySubscribe && (hasInnerTail || Wildcards.isPattern(name)))
+            return "has a wildcard, which works only for receiving from topics; name each destination";
+        return hasInnerTail ? "has '#' or '>' before its last word; use '*' for each word there" : null;
+    }
+
+    /** @throws ProtocolException INVALID_DESTINATION unless the problem is null */
+    public static void refuseIf(String name, @Nullable String problem) {
+        if (problem != null) throw refusal(name, problem);
+    }
+
+    private static ProtocolException refusal(String name, String problem) {
+        return new ProtocolException(
+                ErrorCode.INVALID_DESTINATION, "'" + Trail.cut(name, MAX_QUOTED_CHARS) + "' " + problem);
+    }
+
+    public boolean isSubscription() {
+        return !subscription.isEmpty();
+    }
+
+    /** Classic shows such a queue as the JMSDestination of its messages, whereas Artemis shows the topic. */
+    public boolean isOfVirtualTopic() {
+        return isSubscription() && !subscription.contains(SEPARATOR);
+    }
+
+    /** @throws ProtocolException INVALID_DESTINATION if this is a subscription, and a consumer asks for either */
+    public void checkConsumer(boolean isBrowser, boolean noLocal) {
+        if (!isSubscription()) return;
+        if (isBrowser) throw unsupported("cannot be browsed by a client; use 'larchmq message browse'");
+        if (noLocal) throw unsupported("has no noLocal; use a selector");
+    }
+
+    private ProtocolException unsupported(String problem) {
+        return refusal(subscription, "is a subscription of topic://" + destination + ", and " + problem);
+    }
+}
