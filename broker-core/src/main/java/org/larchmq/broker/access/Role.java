@@ -14,7 +14,7 @@ public record Role(String name, List<Grant> grants) {
     public static final String LOOPBACK = "loopback";
 
     /** Keeps a role small enough for one log entry. */
-    private static final int MAX_GRANTS = 100;
+    public static final int MAX_GRANTS = 100;
 
     public Role {
         AccessNames.check("role", name);

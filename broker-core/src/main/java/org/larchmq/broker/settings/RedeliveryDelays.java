@@ -16,7 +16,7 @@ public record RedeliveryDelays(List<Long> millis) {
     /** Delays that a list may have. */
     public static final int MOST = 100;
 
-    private static final long LONGEST_MILLIS = 30L * 86_400_000;
+    public static final long LONGEST_MILLIS = 30L * 86_400_000;
 
     public RedeliveryDelays {
         millis = List.copyOf(millis);

@@ -38,6 +38,7 @@ final class Commands {
             "receive",
             "export",
             "import",
+            "migrate",
             "sql",
             "backup",
             "cluster",
@@ -107,6 +108,7 @@ final class Commands {
             case "receive" -> new ClientCommands.Receive();
             case "export" -> new ExportCommand();
             case "import" -> new ImportCommand();
+            case "migrate" -> new MigrateCommand();
             case "sql" -> new SqlCommand();
             case "backup" -> new BackupCommand();
             case "context" -> new ContextCommand();

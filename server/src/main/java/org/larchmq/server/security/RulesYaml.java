@@ -28,7 +28,7 @@ import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.JsonSchema;
 
 /** Reads and writes the text of the users file; docs/operate/authentication.md shows it. */
-final class RulesYaml {
+public final class RulesYaml {
     /** How a password hash of earlier releases begins. */
     static final String OLD_HASH = "pbkdf2-sha256$";
 
@@ -40,7 +40,7 @@ final class RulesYaml {
     private RulesYaml() {}
 
     /** @throws IllegalArgumentException says what is wrong, and never quotes a verifier */
-    static AccessRules parse(String text) {
+    public static AccessRules parse(String text) {
         Map<String, Object> root = section(load(text), "the file", "users", "roles");
         if (root.isEmpty()) throw new IllegalArgumentException("it is empty");
         Map<String, Object> users = section(root.get("users"), "users");
@@ -148,7 +148,7 @@ final class RulesYaml {
                 base64.decode(parts[3]), base64.decode(parts[2]), Integer.parseInt(parts[1]));
     }
 
-    static String format(AccessRules rules) {
+    public static String format(AccessRules rules) {
         Map<String, Object> users = new TreeMap<>();
         for (User user : rules.users()) users.put(user.name(), fields(user));
         Map<String, Object> roles = new TreeMap<>();

@@ -29,7 +29,12 @@ class ManualNamesTest {
 
     /** Valid names in a section of the settings that are not in the two tables. */
     private static final Set<String> OTHER_NAMES = Set.of(
-            "destinations.rules", "redelivery.delay", "redelivery.delayMultiplier", "redelivery.maxDelay", "tls.crt");
+            "destinations.rules",
+            "destinations.sh",
+            "redelivery.delay",
+            "redelivery.delayMultiplier",
+            "redelivery.maxDelay",
+            "tls.crt");
 
     private static final String SECTIONS =
             SETTINGS.stream().map(name -> name.split("\\.")[0]).distinct().collect(Collectors.joining("|"));

@@ -1,0 +1,195 @@
+package org.larchmq.server.migrate;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.NamePattern;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.Role;
+import org.larchmq.broker.access.User;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.scram.ScramVerifier;
+
+/** Collects users and grants under their old role names, and builds the access rules. Nothing is granted by default. */
+@NullMarked
+final class Accounts {
+    /** Stands for all clients. It cannot be an old role, because commas separate those. */
+    static final String EVERYONE = ",";
+
+    private static final String RENAMED = "activemq-";
+    private static final Pattern RESERVED =
+            Pattern.compile("(?i)(" + RENAMED + ")*+(everybody|loopback|viewer|operator|admin)");
+
+    private record Login(User user, Set<String> roles, Item source) {}
+
+    private final Map<String, Map<String, Set<Permission>>> grants = new TreeMap<>();
+    private final Map<String, Login> logins = new TreeMap<>();
+    private final Set<String> guestRoles = new TreeSet<>();
+    private boolean isAnonymous;
+    private boolean isUnsecured;
+    private boolean isWithheld;
+
+    /** Records that the old broker checks nothing. */
+    void disableSecurity() {
+        isAnonymous = true;
+        isUnsecured = true;
+    }
+
+    /** Grants nothing at all, because an item restricts access in a way that is not known. */
+    void withhold(Item source) {
+        isWithheld = true;
+        source.unsupported(
+                "It may restrict any permission, so users.yaml grants nothing. Use `larchmq permission grant`."
+                        + " If it has nothing to do with access, migrate a copy without it.");
+    }
+
+    boolean isAnonymous() {
+        return isAnonymous && !isWithheld;
+    }
+
+    boolean isUnsecured() {
+        return isUnsecured && !isWithheld;
+    }
+
+    void allowGuests(Set<String> roles, Item source) {
+        isAnonymous = true;
+        guestRoles.addAll(roles);
+        source.translated("Guests become anonymous clients, and their permissions go to the role 'everybody'."
+                + " A wrong password is refused instead of making a guest.");
+    }
+
+    /** Adds a user, whose password is empty if it is not known. */
+    void addUser(String name, String password, Set<String> roles, Item source) {
+        if (logins.containsKey(name)) {
+            source.unsupported(
+                    "This user is also defined at " + logins.get(name).source().place() + ", which is used.");
+            return;
+        }
+        try {
+            User user = User.named(name);
+            if (password.isEmpty() || password.strip().startsWith("ENC("))
+                source.unsupported("The password is hashed, encrypted or not given. Set one with `larchmq user add`.");
+            else user = user.withVerifier(ScramVerifier.of(password).text());
+            logins.put(name, new Login(user, roles, source.translated()));
+        } catch (IllegalArgumentException e) {
+            source.unsupported("This user is left out: " + e.getMessage() + ".");
+        }
+    }
+
+    void limit(String name, UserLimit limit, Item source) {
+        Login login = logins.get(name);
+        long value = source.number();
+        if (value < 0) source.unnecessary("There is no limit by default.");
+        else if (login == null) source.unsupported("The user is not in users.yaml. Use `larchmq user set --limit`.");
+        else if (value == 0) {
+            logins.remove(name);
+            login.source().unsupported("This user is left out because of " + source.place() + ".");
+            source.unsupported("A quota cannot be 0, so the user is left out.");
+        } else {
+            logins.put(name, new Login(login.user().withLimits(Map.of(limit, value)), login.roles(), login.source()));
+            source.translated("The quota '" + limit + "'.");
+        }
+    }
+
+    List<String> usersWithoutPassword() {
+        return logins.values().stream()
+                .map(Login::user)
+                .filter(user -> user.verifier().isEmpty())
+                .map(User::name)
+                .toList();
+    }
+
+    void grant(String role, String pattern, Permission permission, Item source) {
+        try {
+            String name = new Role(newName(role), List.of()).name();
+            if (RESERVED.matcher(role).matches())
+                source.note("The role '" + role + "' becomes '" + name + "', because LarchMQ reserves the name.");
+            add(name, pattern, Set.of(permission));
+        } catch (IllegalArgumentException e) {
+            source.unsupported("The role '" + role + "' is left out: " + e.getMessage() + ".");
+        }
+    }
+
+    private void add(String role, String pattern, Set<Permission> permissions) {
+        grants.computeIfAbsent(role, absent -> new TreeMap<>())
+                .computeIfAbsent(pattern, absent -> EnumSet.noneOf(Permission.class))
+                .addAll(permissions);
+    }
+
+    private static String newName(String role) {
+        if (role.equals(EVERYONE)) return Role.EVERYBODY;
+        return RESERVED.matcher(role).matches() ? RENAMED + role : role;
+    }
+
+    /** Builds the rules. What exceeds a limit of the broker is left out, and reported on its user or on the given item. */
+    AccessRules build(Item broker) {
+        if (isUnsecured()) return AccessRules.FRESH;
+        if (isWithheld) grants.clear();
+        for (String role : guestRoles)
+            grants.getOrDefault(newName(role), Map.of())
+                    .forEach((pattern, given) -> add(Role.EVERYBODY, pattern, given));
+        Map<String, List<Role>> roles = new TreeMap<>();
+        grants.forEach((name, given) -> roles.put(name, split(name, merged(given), broker)));
+        try {
+            return AccessRules.of(
+                    logins.values().stream()
+                            .map(login -> withRoles(login, roles))
+                            .toList(),
+                    roles.values().stream().flatMap(List::stream).toList());
+        } catch (IllegalArgumentException e) {
+            throw broker.invalid("cannot be translated: " + e.getMessage());
+        }
+    }
+
+    private static User withRoles(Login login, Map<String, List<Role>> roles) {
+        try {
+            return login.user()
+                    .withRoles(login.roles().stream()
+                            .flatMap(role -> roles.getOrDefault(newName(role), List.of()).stream())
+                            .map(Role::name)
+                            .toList());
+        } catch (IllegalArgumentException e) {
+            login.source().unsupported("This user gets no roles: " + e.getMessage() + ".");
+            return login.user();
+        }
+    }
+
+    /** Merges equal grants on queues and topics, except on {@code #}, which would add the temporary destinations. */
+    private static List<Grant> merged(Map<String, Set<Permission>> given) {
+        Set<Grant> merged = new LinkedHashSet<>();
+        given.forEach((pattern, permissions) -> {
+            String name = pattern.replaceFirst("^\\w+://", "");
+            boolean isOnBoth = !name.equals("#")
+                    && Stream.of(Kind.values()).allMatch(kind -> permissions.equals(given.get(kind.address(name))));
+            merged.add(new Grant(NamePattern.parse(isOnBoth ? name : pattern), permissions));
+        });
+        return List.copyOf(merged);
+    }
+
+    private List<Role> split(String name, List<Grant> all, Item broker) {
+        List<Role> parts = new ArrayList<>();
+        int number = 1;
+        for (int from = 0; from < all.size(); from += Role.MAX_GRANTS) {
+            if (from > 0 && name.equals(Role.EVERYBODY)) {
+                broker.add(broker.line(), "permissions", "")
+                        .unsupported("Only the first " + Role.MAX_GRANTS
+                                + " patterns for all clients are granted. Combine them with wildcards.");
+                break;
+            }
+            String part = name;
+            while (from > 0 && grants.containsKey(part)) part = name + "-" + ++number;
+            parts.add(new Role(part, all.subList(from, Math.min(all.size(), from + Role.MAX_GRANTS))));
+        }
+        return parts;
+    }
+}

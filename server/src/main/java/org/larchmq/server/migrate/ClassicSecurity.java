@@ -1,0 +1,195 @@
+package org.larchmq.server.migrate;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.NamePattern;
+import org.larchmq.broker.access.Permission;
+
+/** Translates Classic's authentication and authorization plugins. Its entries add up, as LarchMQ's grants do. */
+@NullMarked
+final class ClassicSecurity {
+    private static final String UNRELATED_PLUGINS =
+            "(redelivery|loggingBroker|timeStampingBroker|statisticsBroker|discardingDLQBroker"
+                    + "|runtimeConfiguration|forcePersistencyModeBroker|traceBrokerPath|connectionDotFile|destinationDotFile|destinations"
+                    + "|virtualSelectorCache|udpTraceBroker|multicastTraceBroker)Plugin|xi:include";
+    private static final NameSet VIRTUAL_TOPICS = NameSet.of("VirtualTopic.#");
+    private static final List<String> CONSUMER_PREFIX = List.of("Consumer", "*");
+
+    private final Sources sources;
+    private final Item broker;
+    private final Plan plan;
+    private final Accounts accounts;
+
+    ClassicSecurity(Sources sources, Item broker, Plan plan) {
+        this.sources = sources;
+        this.broker = broker;
+        this.plan = plan;
+        this.accounts = plan.accounts();
+    }
+
+    void translate() {
+        // Spring has several other ways to give a broker its plugins.
+        broker.children().stream()
+                .filter(item -> item.name()
+                        .matches("@(\\w+:)?plugins(-ref)?|@parent|property|@?messageAuthorizationPolicy(-ref)?"))
+                .forEach(accounts::withhold);
+        boolean authenticates = false;
+        boolean authorizes = false;
+        for (Item plugin : broker.take("plugins").stream()
+                .flatMap(list -> list.children().stream())
+                .toList()) {
+            if (plugin.name().matches("(simple|jaas|jaasDual|jaasCertificate)AuthenticationPlugin") && !authenticates) {
+                authenticates = true;
+                authentication(plugin.translated());
+            } else if (plugin.name().equals("authorizationPlugin") && !authorizes) {
+                authorizes = true;
+                authorization(plugin.translated());
+            } else if (plugin.isElement() && !plugin.name().matches(UNRELATED_PLUGINS)) {
+                accounts.withhold(plugin);
+            }
+        }
+        if (authorizes) return;
+        if (!authenticates) accounts.disableSecurity();
+        for (Permission permission : EnumSet.complementOf(EnumSet.of(Permission.MANAGE)))
+            accounts.grant(Accounts.EVERYONE, "#", permission, broker);
+    }
+
+    private void authentication(Item plugin) {
+        if (plugin.name().startsWith("jaas")) {
+            String domain = plugin.find("@configuration")
+                    .map(item -> item.translated().value())
+                    .orElse("activemq-domain");
+            if (plugin.name().startsWith("jaasCertificate"))
+                plugin.unsupported("Set tls.userFromSubject, and add the users with `larchmq user add --no-password`.");
+            else JaasLogins.translate(sources, domain, plugin, plan);
+            return;
+        }
+        List<Item> lastFirst = new ArrayList<>(plugin.take("users", "authenticationUser"));
+        Collections.reverse(lastFirst); // a later definition replaces an earlier one
+        for (Item user : lastFirst) {
+            String password = user.find("@password")
+                    .flatMap(item -> item.translated().resolved())
+                    .orElse("");
+            accounts.addUser(user.require("@username").translated().value(), password, groups(user, "@groups"), user);
+        }
+        String group = plugin.find("@anonymousGroup")
+                .map(item -> item.translated().value())
+                .orElse("anonymous");
+        for (Item allowed : plugin.take("@anonymousAccessAllowed"))
+            if (allowed.isTrue()) accounts.allowGuests(Set.of(group), allowed);
+    }
+
+    private void authorization(Item plugin) {
+        List<Item> maps = plugin.take("map", "authorizationMap");
+        if (maps.size() != 1) {
+            accounts.withhold(plugin);
+            return;
+        }
+        Item map = maps.get(0);
+        map.tree()
+                .filter(item -> item.name().matches("@?groupClass"))
+                .filter(item -> !item.translated().value().equals("org.apache.activemq.jaas.GroupPrincipal"))
+                .forEach(accounts::withhold);
+        List<ClassicEntry> entries = new ArrayList<>();
+        for (Item element : map.take("authorizationEntries", "authorizationEntry")) {
+            if (element.find("@topic")
+                    .filter(topic -> topic.value().matches("ActiveMQ\\.Advisory\\.[^,]*"))
+                    .isPresent()) element.dismiss("LarchMQ has no advisory topics.");
+            else entries.addAll(ClassicEntry.of(element));
+        }
+        for (Item element : map.take("defaultEntry", "authorizationEntry")) {
+            for (Kind kind : Kind.values()) entries.add(new ClassicEntry(kind, NameSet.ALL, ">", element));
+        }
+        grantEntries(entries);
+        temporary(map);
+    }
+
+    private void grantEntries(List<ClassicEntry> entries) {
+        boolean allowsVirtualTopics =
+                broker.find("@useVirtualTopics").map(Item::isTrue).orElse(true);
+        boolean usesVirtualTopics = broker.tree()
+                .anyMatch(item -> item.name().equals("virtualTopic")
+                        || item.raw().contains("VirtualTopic")
+                        || item.raw().startsWith("Consumer."));
+        for (ClassicEntry entry : entries) {
+            String pattern = entry.kind().address(entry.names());
+            for (String group : groups(entry.element(), "@write"))
+                grant(group, pattern, entry.element(), Permission.SEND);
+            for (String group : groups(entry.element(), "@admin"))
+                grant(group, pattern, entry.element(), Permission.CREATE, Permission.DELETE);
+            for (String group : groups(entry.element(), "@read")) {
+                boolean needsCheck = usesVirtualTopics || (entry.kind() == Kind.TOPIC && allowsVirtualTopics);
+                List<NameSet> readable = !needsCheck || checkVirtualTopics(entry, group, entries)
+                        ? List.of(entry.names())
+                        : plan.destinations(Kind.TOPIC).stream()
+                                .filter(topic -> entry.names().covers(topic) && !VIRTUAL_TOPICS.covers(topic))
+                                .toList();
+                for (NameSet names : readable)
+                    grant(group, entry.kind().address(names), entry.element(), Permission.CONSUME, Permission.BROWSE);
+            }
+        }
+    }
+
+    /**
+     * Returns whether reading can be granted. The consumer queues of a virtual topic become its subscriptions, so one permission
+     * covers the topic and all of them.
+     */
+    private static boolean checkVirtualTopics(ClassicEntry entry, String group, List<ClassicEntry> entries) {
+        boolean isQueue = entry.kind() == Kind.QUEUE;
+        Optional<NameSet> topics = (isQueue ? entry.names().relativeTo(CONSUMER_PREFIX) : Optional.of(entry.names()))
+                .flatMap(VIRTUAL_TOPICS::intersect);
+        if (topics.isEmpty()) return true;
+        if (reads(group, Kind.TOPIC, topics.get(), entries)
+                && reads(group, Kind.QUEUE, topics.get().under(CONSUMER_PREFIX), entries)) return true;
+        entry.element()
+                .require("@read")
+                .unsupported(
+                        "'%s' does not get consume on %s, which would include every consumer queue of the virtual topics. Grant it with `larchmq permission grant` if that is acceptable."
+                                .formatted(group, Kind.TOPIC.address(isQueue ? topics.get() : entry.names())));
+        return isQueue;
+    }
+
+    private static boolean reads(String group, Kind kind, NameSet names, List<ClassicEntry> entries) {
+        return entries.stream()
+                .anyMatch(entry -> entry.kind() == kind
+                        && entry.names().covers(names)
+                        && includes(groups(entry.element(), "@read"), group));
+    }
+
+    /** Without an entry for them, Classic lets every client use temporary destinations. */
+    private void temporary(Item map) {
+        String name = "tempDestinationAuthorizationEntry";
+        if (map.tree()
+                .noneMatch(item -> item.name().endsWith(name) || item.raw().equals(name)))
+            grant("*", NamePattern.TEMPORARY, map, Permission.SEND, Permission.CREATE);
+        for (Item entry : map.take(name, name)) {
+            for (String group : groups(entry, "@write")) grant(group, NamePattern.TEMPORARY, entry, Permission.SEND);
+            Set<String> readers = groups(entry, "@read");
+            Set<String> creators = groups(entry, "@admin");
+            for (String group : creators.contains("*") ? readers : creators) {
+                if (includes(readers, group)) grant(group, NamePattern.TEMPORARY, entry, Permission.CREATE);
+                else entry.unsupported("'" + group + "' does not get create, which would also let it read.");
+            }
+        }
+    }
+
+    private void grant(String group, String pattern, Item source, Permission... permissions) {
+        for (Permission permission : permissions)
+            accounts.grant(group.equals("*") ? Accounts.EVERYONE : group, pattern, permission, source);
+    }
+
+    private static boolean includes(Set<String> groups, String group) {
+        return groups.contains(group) || groups.contains("*");
+    }
+
+    private static Set<String> groups(Item element, String attribute) {
+        return new TreeSet<>(
+                element.find(attribute).map(item -> item.translated().list()).orElse(List.of()));
+    }
+}

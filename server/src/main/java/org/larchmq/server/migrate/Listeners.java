@@ -1,0 +1,157 @@
+package org.larchmq.server.migrate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.Units;
+
+/**
+ * Translates acceptors and transport connectors. LarchMQ keeps its own ports, because both brokers run during a migration. It is
+ * opened to other hosts only with TLS and logins.
+ */
+@NullMarked
+final class Listeners {
+    private static final Pattern URL = Pattern.compile("(?s)([\\w+]+)://(?:[^?/]*@)?([^?/]*)[^?]*(?:\\?(.*))?");
+    private static final Pattern AUTHORITY = Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})");
+    private static final Set<String> NATIVE = Set.of("core", "openwire", "hornetq");
+
+    private final Plan plan;
+    private final KeyStores keyStores;
+    private final List<Item> urls = new ArrayList<>();
+    private Optional<String> oldUrl = Optional.empty();
+    private Optional<String> tlsHost = Optional.empty();
+    private boolean isRemote;
+
+    Listeners(Plan plan, KeyStores keyStores) {
+        this.plan = plan;
+        this.keyStores = keyStores;
+    }
+
+    /** The URL at which the bridge can reach the old broker from its host. */
+    Optional<String> oldUrl() {
+        return oldUrl;
+    }
+
+    void acceptor(Item acceptor) {
+        parse(acceptor, "[;&]").ifPresent(url -> {
+            List<String> protocols = acceptor.find("?protocols")
+                    .map(item -> item.translated().list())
+                    .orElse(List.of("core", "amqp"));
+            if (!acceptor.has("?protocols")) acceptor.note("STOMP and MQTT, which it also accepted, are not served.");
+            boolean isTls = acceptor.take("?sslEnabled").stream().anyMatch(Item::isTrue);
+            boolean hasKey = isTls && keyStores.translate(acceptor, acceptor, "?%sStorePath", "?%sStorePassword");
+            serve(acceptor.find("?protocols").orElse(acceptor), protocols, url.group(2), isTls, hasKey);
+        });
+    }
+
+    void connector(Item connector, Item broker) {
+        Item uri = connector.require("@uri");
+        parse(uri, "&").ifPresent(url -> {
+            String scheme = url.group(1).toLowerCase(Locale.ROOT);
+            List<String> protocols = switch (scheme.replaceFirst("\\+.*", "")) {
+                case "tcp", "nio", "ssl" -> List.of("openwire");
+                case "auto" -> List.of("openwire", "amqp", "stomp", "mqtt");
+                default -> List.of(scheme.replaceFirst("\\+.*", ""));
+            };
+            boolean isTls = scheme.contains("ssl");
+            boolean hasKey = isTls
+                    && keyStores.translate(
+                            uri,
+                            broker.take("sslContext", "sslContext").stream()
+                                    .findFirst()
+                                    .orElse(uri),
+                            "@%sStore",
+                            "@%sStorePassword");
+            serve(uri, protocols, url.group(2), isTls, hasKey);
+        });
+    }
+
+    /** Adds the URL's parameters to the item. */
+    private Optional<Matcher> parse(Item item, String separator) {
+        Optional<Matcher> url =
+                item.resolved().map(String::strip).map(URL::matcher).filter(Matcher::matches);
+        if (url.isEmpty()) {
+            item.unsupported(
+                    "It is not a URL, or one of its placeholders has no value. Give values with --define NAME=VALUE.");
+        } else if (url.get().group(1).equals("vm")) {
+            item.unsupported("Use the embedded broker for clients in the same JVM.");
+            return Optional.empty();
+        } else {
+            urls.add(item.translated());
+            for (String parameter : Objects.toString(url.get().group(3), "").split(separator, -1)) {
+                String[] parts = parameter.strip().split("=", 2);
+                if (parts.length == 2)
+                    item.add(item.line(), "?" + parts[0].replaceFirst("^transport\\.", ""), parts[1]);
+                else if (!parameter.isBlank()) item.add(item.line(), "?", ""); // it may be the rest of a password
+            }
+        }
+        return url;
+    }
+
+    private void serve(Item item, List<String> protocols, String authority, boolean isTls, boolean hasKey) {
+        Matcher address = AUTHORITY.matcher(authority);
+        String host = address.matches() ? address.group(1) : "localhost";
+        isRemote |= !host.matches("localhost|127\\..*|\\[::1]");
+        if (hasKey && tlsHost.isEmpty()) tlsHost = Optional.of(host);
+        for (String written : protocols) {
+            String protocol = written.toLowerCase(Locale.ROOT);
+            if (protocol.equals("amqp")) plan.set("network.protocols", "amqp", item);
+            else if (NATIVE.contains(protocol))
+                item.translated("JMS applications switch to the LarchMQ client and its port.");
+            else
+                item.unsupported("LarchMQ does not serve " + written
+                        + ". Move such clients to AMQP, or keep them behind the bridge.");
+            boolean suitsBridge = protocol.equals(plan.product() == Product.ARTEMIS ? "core" : "openwire");
+            if (suitsBridge && !isTls && oldUrl.isEmpty() && address.matches())
+                oldUrl = Optional.of("tcp://" + (isAnyAddress(host) ? "localhost" : host) + ":" + address.group(2));
+        }
+    }
+
+    private static boolean isAnyAddress(String host) {
+        return host.equals("0.0.0.0") || host.equals("[::]");
+    }
+
+    /** Sets what depends on all listeners and on the logins. */
+    void finish() {
+        limit(
+                plan.product() == Product.ARTEMIS ? "?connectionsAllowed" : "?maximumConnections",
+                "network.maxConnections",
+                values -> String.valueOf(values.sum()));
+        limit(
+                "?wireFormat.maxFrameSize",
+                "limits.maxMessage",
+                values -> Units.size(values.max().orElseThrow()));
+        if (tlsHost.filter(Listeners::isAnyAddress).isPresent()
+                && !plan.accounts().isAnonymous()) plan.settings().put("network.host", "0.0.0.0");
+        else if (isRemote)
+            plan.remarks()
+                    .add("The old broker accepts clients from other hosts, but larchmq.yaml listens on 127.0.0.1 only."
+                            + " To open it, set network.host and follow docs/operate/tls.md.");
+        if (plan.settings().containsKey("network.protocols"))
+            plan.remarks()
+                    .add(
+                            "AMQP is served on port 5672. If the old broker has that port on the same host, set amqp.port.");
+    }
+
+    private void limit(String parameter, String setting, Function<LongStream, String> combine) {
+        List<Item> given = urls.stream()
+                .flatMap(url -> url.take(parameter).stream())
+                .filter(item -> item.bytes() > 0)
+                .toList();
+        for (Item item : given) {
+            if (given.size() == urls.size())
+                plan.set(setting, combine.apply(given.stream().mapToLong(Item::bytes)), item);
+            else
+                item.unsupported("Not every listener has this limit, and " + setting
+                        + " applies to all ports. Set it yourself.");
+        }
+    }
+}

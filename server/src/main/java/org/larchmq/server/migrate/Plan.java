@@ -1,0 +1,116 @@
+package org.larchmq.server.migrate;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.server.config.ConfigException;
+import org.larchmq.server.config.Configuration;
+
+/** What the translators have decided to write. */
+@NullMarked
+final class Plan {
+    private static final String UNUSABLE =
+            "The name is empty, too long or reserved, or has wildcards or options. Rename it; see docs/migrate/differences.md.";
+
+    record Subscription(NameSet topic, String name, String selector) {}
+
+    private final Product product;
+    private final Accounts accounts = new Accounts();
+    private final Map<String, String> settings = new TreeMap<>();
+    private final Map<String, Map<String, String>> rules = new LinkedHashMap<>();
+    private final Set<NameSet> queues = new LinkedHashSet<>();
+    private final Set<NameSet> topics = new LinkedHashSet<>();
+    private final Set<Subscription> subscriptions = new LinkedHashSet<>();
+    private final Set<String> remarks = new LinkedHashSet<>();
+
+    Plan(Product product) {
+        this.product = product;
+    }
+
+    Product product() {
+        return product;
+    }
+
+    Accounts accounts() {
+        return accounts;
+    }
+
+    /** The broker-wide settings. */
+    Map<String, String> settings() {
+        return settings;
+    }
+
+    /** The destination settings by pattern. */
+    Map<String, Map<String, String>> rules() {
+        return rules;
+    }
+
+    Set<NameSet> destinations(Kind kind) {
+        return kind == Kind.QUEUE ? queues : topics;
+    }
+
+    Set<Subscription> subscriptions() {
+        return subscriptions;
+    }
+
+    /** What the report says about the configuration as a whole. */
+    Set<String> remarks() {
+        return remarks;
+    }
+
+    /** Sets a broker-wide setting, or reports that the broker would refuse the value. */
+    void set(String name, Object value, Item source) {
+        try {
+            Configuration.load(Optional.empty(), Map.of(), List.of(Configuration.Given.parse(name + "=" + value)))
+                    .brokerSettings(Path.of(""), Authenticator.anonymousOnly());
+            settings.put(name, value.toString());
+            source.translated("Sets " + name + ".");
+        } catch (ConfigException e) {
+            source.unsupported("The value is outside the range of " + name + ", which keeps its default.");
+        }
+    }
+
+    /** Adds a destination to create, unless its name cannot be used. */
+    Optional<NameSet> declare(Kind kind, String name, Item source) {
+        Optional<NameSet> destination = usableName(name, source);
+        destination.ifPresent(destinations(kind)::add);
+        return destination;
+    }
+
+    void subscribe(NameSet topic, String name, String selector, Item source) {
+        if (NameSet.literal(name).isEmpty() || !isSubscription(name)) {
+            source.unsupported(UNUSABLE);
+            return;
+        }
+        subscriptions.add(new Subscription(topic, name, selector));
+        source.translated("The shared durable subscription '" + name + "', which consumers open by that name.");
+    }
+
+    private static boolean isSubscription(String name) {
+        try {
+            return ActiveMqName.ofSource(name.contains("::") ? DestinationKind.TOPIC : DestinationKind.QUEUE, name)
+                    .isSubscription();
+        } catch (ProtocolException e) {
+            return false;
+        }
+    }
+
+    static Optional<NameSet> usableName(String name, Item source) {
+        Optional<NameSet> usable = NameSet.literal(name)
+                .filter(set -> !name.matches("(?s).*[,?].*") && ActiveMqName.problemOf(name, false) == null);
+
+        if (usable.isPresent()) source.translated();
+        else source.unsupported(UNUSABLE);
+        return usable;
+    }
+}

@@ -1,0 +1,167 @@
+package org.larchmq.server.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.access.NamePattern;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.security.PrivateFile;
+
+class MigratedSecurityTest {
+    @TempDir
+    Path directory;
+
+    private static String setting(String match, String... types) {
+        return "<security-setting match='" + match + "'>"
+                + Stream.of(types)
+                        .map(type -> "<permission type='" + type + "' roles='app'/>")
+                        .collect(Collectors.joining())
+                + "</security-setting>";
+    }
+
+    private Migrated artemis(String modules, String settings, String more) throws IOException {
+        Migrated.writeLogins(directory, modules, "app");
+        return Migrated.ofText(
+                directory, "<core><security-settings>" + settings + "</security-settings>" + more + "</core>");
+    }
+
+    private static boolean sends(Migrated migrated, String queue) {
+        return migrated.allows("app", Permission.SEND, DestinationKind.QUEUE, queue);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "com.example.Ldap required;, false",
+        "com.example.Ldap sufficient;, true",
+        "org.apache.activemq.jaas.GuestLoginModule sufficient;, false",
+        "org.apache.activemq.jaas.GuestLoginModule sufficient credentialsInvalidate=true;, true"
+    })
+    void followsTheChainOfLoginModules(String earlierModule, boolean keepsRole) throws IOException {
+        assertThat(sends(artemis(earlierModule, setting("#", "send"), ""), "orders"))
+                .isEqualTo(keepsRole);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<security-setting-plugin/>",
+                "<security-setting match='(pay|tax).#'/>",
+                "<security-setting match='pay#'/>",
+                "<security-setting match='p*.eu'/>",
+                "<security-setting match='#'/>"
+            })
+    void aRestrictionWithoutAnEquivalentStillApplies(String restriction) throws IOException {
+        assertThat(sends(artemis("", setting("#", "send") + restriction, ""), "pay.eu"))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "broker.properties, securityRoles.orders.app.send=false",
+        "bootstrap.xml, <broker><security-manager/></broker>",
+        "bootstrap.xml, <broker><jaas-security domain=\"other\"/></broker>"
+    })
+    void theFilesBesideTheConfigurationCount(String name, String text) throws IOException {
+        Files.writeString(directory.resolve(name), text);
+
+        assertThat(sends(artemis("", setting("#", "send"), ""), "orders")).isFalse();
+    }
+
+    @Test
+    void aLiteralCharacterDoesNotBecomeAWildcard() throws IOException {
+        assertThat(sends(artemis("", setting("pay.>", "send"), ""), "pay.eu")).isFalse();
+        Migrated custom = artemis(
+                "",
+                setting("pay.#", "send") + setting("tax.>", "send"),
+                "<wildcard-addresses><any-words>></any-words></wildcard-addresses>");
+        assertThat(sends(custom, "pay.eu")).isFalse();
+        assertThat(sends(custom, "tax")).isTrue();
+    }
+
+    @Test
+    void aCoreAddressOfArtemis1KeepsItsRestriction() throws IOException {
+        assertThat(sends(artemis("", setting("jms.queue.#", "send") + setting("pay"), ""), "pay"))
+                .isFalse();
+    }
+
+    @Test
+    void aQueueKeepsTheRestrictionsOfItsAddress() throws IOException {
+        Migrated migrated = artemis(
+                "",
+                setting("work.#", "consume"),
+                "<addresses><address name='pay'><anycast><queue name='work.a'/></anycast></address></addresses>");
+
+        assertThat(migrated.allows("app", Permission.CONSUME, DestinationKind.QUEUE, "work.a"))
+                .isFalse();
+    }
+
+    @Test
+    void temporaryDestinationsFollowTheirNamespace() throws IOException {
+        String settings = setting("#", "send") + setting("temp.#");
+
+        assertThat(artemis("", settings, "").read("users.yaml")).contains(NamePattern.TEMPORARY);
+        assertThat(artemis("", settings, "<uuid-namespace>temp</uuid-namespace>")
+                        .read("users.yaml"))
+                .doesNotContain(NamePattern.TEMPORARY);
+    }
+
+    @Test
+    void aRoleWithTooManyPatternsIsSplit() throws IOException {
+        List<String> queues = IntStream.range(0, 250).mapToObj(i -> "q" + i).toList();
+        Migrated migrated =
+                artemis("", queues.stream().map(queue -> setting(queue, "send")).collect(Collectors.joining()), "");
+
+        assertThat(queues).allMatch(queue -> sends(migrated, queue));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<broker><plugins><bean/></plugins></broker>",
+                "<broker plugins='#list'/>",
+                "<broker><property name='plugins' ref='list'/></broker>",
+                "<broker parent='secured'/>"
+            })
+    void anUnknownPluginIsNotTakenForDisabledSecurity(String xml) throws IOException {
+        Migrated migrated = Migrated.ofText(directory, xml);
+
+        assertThat(migrated.configuration().anonymousAllowed()).isFalse();
+        assertThat(sends(migrated, "orders")).isFalse();
+    }
+
+    @Test
+    void opensToOtherHostsOnlyWithTlsAndLogins() throws Exception {
+        AdministeredBroker.run("tls", "self-signed", directory.toString(), "--name", "localhost");
+        Files.writeString(
+                directory.resolve("store"),
+                Files.readString(directory.resolve("certificate.pem"))
+                        + Files.readString(directory.resolve("key.pem")));
+        String acceptor =
+                "<acceptors><acceptor>tcp://0.0.0.0:1?sslEnabled=true;keyStorePath=store;keyStorePassword=secret%s</acceptor></acceptors>";
+
+        Migrated mutual = artemis("", "", acceptor.formatted(";needClientAuth=true;trustStorePath=certificate.pem"));
+        assertThat(mutual.read("larchmq.yaml")).contains("network.host: 0.0.0.0", "tls.clientCertificates: required");
+        assertThat(mutual.read("larchmq.yaml") + mutual.read("report.txt")).doesNotContain("secret");
+        assertThat(PrivateFile.isOpenToOthers(mutual.directory().resolve("keystore.pw")))
+                .isFalse();
+        assertThat(artemis("", "", acceptor.formatted(";needClientAuth=true")).read("larchmq.yaml"))
+                .doesNotContain("network.host");
+        assertThat(artemis("", "", acceptor.formatted("") + "<security-enabled>false</security-enabled>")
+                        .read("larchmq.yaml"))
+                .contains("tls.certificate")
+                .doesNotContain("network.host");
+    }
+}
