@@ -1,5 +1,6 @@
 package org.larchmq.server.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -22,10 +23,12 @@ import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Words;
 import org.larchmq.server.operation.ShardFields;
+import org.larchmq.server.output.QuietLog;
 import org.larchmq.server.output.ReadProgress;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.RunningBroker;
 import org.larchmq.server.security.UsersFile;
+import org.larchmq.store.catalog.BackupManifest;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.catalog.RestoreMarker;
 import org.larchmq.store.io.Clock;
@@ -141,7 +144,7 @@ final class BackupCommand implements Callable<Integer> {
             for (String shard : endOffsets.keySet()) {
                 Disk copy = new NioDisk(partial.resolve(shard));
                 extractUsers(copy, partial.resolve(shard));
-                markAsBackup(new RemoteLogDisk(client, shard), copy);
+                markAsBackup(new RemoteLogDisk(client, shard), partial.resolve(shard));
             }
             new NioDisk(partial).syncDirectory("");
         } catch (IOException | RuntimeException e) {
@@ -160,6 +163,7 @@ final class BackupCommand implements Callable<Integer> {
         Path source = data.directory();
         Disk disk = NioDisk.readOnly(source);
         DataDirectory.requireSupportedFormat(disk);
+        BackupManifest.requireComplete(disk);
         boolean isMember = Directory.isMember(disk) || disk.exists(Directory.ADDRESS);
         if (isMember) {
             ClusterTarget.of(source).checkInStep();
@@ -175,7 +179,7 @@ final class BackupCommand implements Callable<Integer> {
             endOffset = copyLog(disk, copy.disk(), isMember, timeoutSeconds);
             if (isMember) extractUsers(copy.disk(), partial);
             else copyUsers(partial);
-            markAsBackup(disk, copy.disk());
+            markAsBackup(disk, partial);
         } catch (IOException | RuntimeException e) {
             delete(partial); // so that the command can be repeated
             if (isDiskFull(e)) throw diskFull(StoppedStore.logBytes(source), e);
@@ -281,7 +285,7 @@ final class BackupCommand implements Callable<Integer> {
 
     /** A cluster keeps its users in the log, where a standalone broker would not look for them. */
     private static void extractUsers(Disk copy, Path directory) {
-        StoredRules.read(BrokerSettings.defaults(directory), copy)
+        QuietLog.during(() -> StoredRules.read(BrokerSettings.defaults(directory), copy))
                 .ifPresent(rules -> new UsersFile(directory.resolve(USERS))
                         .change(none -> rules)
                         .join());
@@ -314,7 +318,8 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     /** The release that wrote the source must be able to open the backup. Call it last, since the format only rises. */
-    private static void markAsBackup(Disk source, Disk copy) {
+    private static void markAsBackup(Disk source, Path directory) throws IOException {
+        Disk copy = new NioDisk(directory);
         try (DiskFile original = source.open(FORMAT, false);
                 DiskFile format = copy.open(FORMAT, false)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) original.size());
@@ -323,6 +328,15 @@ final class BackupCommand implements Callable<Integer> {
             format.force(true);
         }
         RestoreMarker.write(copy);
+        try (Stream<Path> files = Files.walk(directory)) {
+            BackupManifest.write(
+                    copy,
+                    files.filter(Files::isRegularFile)
+                            .map(file -> directory.relativize(file).toString().replace(File.separatorChar, '/'))
+                            .filter(path -> !path.endsWith("lock"))
+                            .sorted()
+                            .toList());
+        }
     }
 
     private static void delete(Path directory) throws IOException {

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.server.output.ReadProgress;
+import org.larchmq.store.catalog.BackupManifest;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.log.CommitLogSettings;
@@ -54,6 +55,9 @@ final class RepairCommand implements Callable<Integer> {
                                 + " discard. Remedy: start it, and they repair its log; if no other broker has the log, repeat"
                                 + " this command with --accept-loss, which takes this broker out of its cluster");
             }
+            for (String difference : BackupManifest.differences(store.disk()))
+                spec.commandLine().getOut().println("accepted: the backup's " + difference);
+            BackupManifest.discard(store.disk());
             CommitLogSettings sizes = sizes(store.disk(), segmentSizeBytes);
             LogNeeds needs = store.needs(spec.commandLine().getOut()::println);
             RepairReport report;

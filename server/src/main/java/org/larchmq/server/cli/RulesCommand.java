@@ -67,7 +67,7 @@ abstract class RulesCommand implements Callable<Integer> {
                     directory + " belongs to a cluster, which keeps its users in its log; start this broker with an"
                             + " admin.port, or name one that runs");
         }
-        return new RulesInFile(settings.load().security(directory));
+        return new RulesInFile(settings.load().security(directory), () -> StoppedStore.acceptBackup(directory));
     }
 
     abstract void run(RuleEditor editor) throws IOException;

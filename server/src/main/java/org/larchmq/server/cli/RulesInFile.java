@@ -18,8 +18,10 @@ import org.larchmq.server.security.UsersFile;
 final class RulesInFile implements RuleEditor {
     private final SecuritySettings settings;
     private final UsersFile file;
+    private final Runnable beforeChange;
 
-    RulesInFile(SecuritySettings settings) {
+    RulesInFile(SecuritySettings settings, Runnable beforeChange) {
+        this.beforeChange = beforeChange;
         this.settings = settings;
         this.file = new UsersFile(settings.usersFile());
     }
@@ -67,6 +69,7 @@ final class RulesInFile implements RuleEditor {
     }
 
     private void change(String action, String target, String detail, UnaryOperator<AccessRules> change) {
+        beforeChange.run();
         try {
             file.change(change).join();
         } catch (CompletionException e) {

@@ -53,6 +53,7 @@ final class StartCommand implements Callable<Integer> {
         data.usable();
         refuseSecondStart();
         refuseNestedBackup();
+        StoppedStore.acceptBackup(data.directory());
         try {
             InitialUser.create(configuration.usersFile(data.directory()), System.getenv());
         } catch (IllegalArgumentException e) {

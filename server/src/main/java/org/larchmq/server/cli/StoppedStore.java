@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.larchmq.broker.state.OldestWaiting;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.server.output.ReadProgress;
+import org.larchmq.store.catalog.BackupManifest;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.catalog.CatalogContents;
 import org.larchmq.store.catalog.DataDirectory;
@@ -65,6 +66,15 @@ final class StoppedStore implements AutoCloseable {
                     ExitCodes.FAILED,
                     "a broker is running on %s. Remedy: larchmq stop --data %s".formatted(directory, directory),
                     e);
+        }
+    }
+
+    /** Checks a copy of a backup before a command changes its users file, after which it would seem incomplete. */
+    static void acceptBackup(Path directory) {
+        if (!Files.isDirectory(directory) || !BackupManifest.applies(NioDisk.readOnly(directory))) return;
+        BackupManifest.requireComplete(NioDisk.readOnly(directory));
+        try (StoppedStore store = lock(directory)) {
+            BackupManifest.discard(store.disk);
         }
     }
 

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.larchmq.server.output.ReadProgress;
+import org.larchmq.store.catalog.BackupManifest;
 import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.io.NioDisk;
+import org.larchmq.store.io.StoreError;
 import org.larchmq.store.log.LogNeeds;
 import org.larchmq.store.log.LogVerifier;
 import org.larchmq.store.log.VerifyReport;
@@ -31,6 +34,13 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        List<String> differences = BackupManifest.differences(NioDisk.readOnly(data.existing()));
+        if (!differences.isEmpty()) {
+            PrintWriter out = spec.commandLine().getOut();
+            differences.forEach(difference -> out.println("corruption: " + difference));
+            out.println(StoreError.INCOMPLETE_BACKUP.cause() + ". Remedy: " + StoreError.INCOMPLETE_BACKUP.remedy());
+            return ExitCodes.DAMAGED;
+        }
         try (StoppedStore store = StoppedStore.lockToRead(data.existing())) {
             List<String> unchecked = new ArrayList<>();
             LogNeeds needs = store.needs(unchecked::add);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -101,6 +102,34 @@ class BackupCommandTest {
         }
         assertThat(new UsersFile(backup.resolve("users.yaml")).rules().findUser("ann"))
                 .isPresent();
+        assertSucceeds(AdministeredBroker.run("user", "list", "--data=" + backup));
+        assertThat(backup.resolve("manifest")).exists();
+        assertSucceeds(AdministeredBroker.run("role", "add", "auditor", "--data=" + backup));
+        assertSucceeds(AdministeredBroker.run("verify", "--data=" + backup));
+    }
+
+    @Test
+    void anIncompleteCopyIsRefusedUntilItsLossIsAccepted() throws Exception {
+        Path backup = directory.resolve("backup");
+        try (var broker = new AdministeredBroker(directory.resolve("data"), BUSY).start()) {
+            broker.call("destination create", "destination", "orders");
+            for (int i = 0; i < 20; i++)
+                broker.call("message send", "destination", "orders", "text", "x".repeat(60_000));
+            assertSucceeds(broker.larchmq("backup", backup.toString()));
+        }
+        assertSucceeds(AdministeredBroker.run("verify", "--data=" + backup));
+        String last = "commitlog/00000000000001048576.log";
+        for (String file : List.of(last, "commitlog/closed")) Files.delete(backup.resolve(file));
+
+        assertThat(AdministeredBroker.run("verify", "--data=" + backup).exitCode())
+                .isEqualTo(ExitCodes.DAMAGED);
+        assertThat(AdministeredBroker.run("start", "--port=0", "--data=" + backup)
+                        .err())
+                .contains(last + " is missing", "larchmq repair");
+        assertThat(AdministeredBroker.run("repair", "--data=" + backup).out()).contains(last);
+        try (var restored = new AdministeredBroker(backup).start()) {
+            assertThat(restored.unsettled("orders")).isBetween(1L, 19L);
+        }
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * |      0 |     4 | crc     | CRC32C of the other 12 bytes   |
  * |      4 |     4 | magic   | "LMQD"                         |
  * |      8 |     4 | version | 7; 6 until it is upgraded      |
- * |     12 |     4 | reserved| zero                           |
+ * |     12 |     4 | backup  | 0; 1: see BackupManifest       |
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
@@ -58,13 +58,15 @@ public final class DataDirectory implements AutoCloseable {
      * Creates what is missing and takes the lock.
      *
      * @param randomness makes the id of a new directory
-     * @throws StoreException ALREADY_LOCKED, UNSUPPORTED_FORMAT
+     * @throws StoreException ALREADY_LOCKED, UNSUPPORTED_FORMAT, INCOMPLETE_BACKUP
      */
     public DataDirectory(Disk disk, Randomness randomness) {
         this.disk = disk;
         requireSupportedFormat(disk); // before the lock file is written
         this.lock = disk.lock(LOCK);
         try {
+            BackupManifest.requireComplete(disk);
+            BackupManifest.discard(disk);
             checkFormat();
             for (String directory : new String[] {COMMIT_LOG, QUEUES, CATALOG}) disk.createDirectories(directory);
             this.storeId = StoreIdFile.readOrCreate(disk, randomness, isUsed());
@@ -155,7 +157,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private void checkFormat() {
         if (!disk.exists(FORMAT)) {
-            if (isUsed()) throw unsupported("the file is missing although the commit log is not empty");
+            if (isUsed())
+                throw unsupported(
+                        "the file is missing although the commit log is not empty; if this is a copy of a backup, copy all of it again");
             writeVersion(FORMAT);
             return;
         }

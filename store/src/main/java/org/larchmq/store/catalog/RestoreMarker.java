@@ -8,6 +8,8 @@ import org.larchmq.store.io.DiskFile;
 @NullMarked
 public final class RestoreMarker {
     public static final String NAME = "restored";
+    /** An operator renames the file to this if the log is not shorter. A deletion would look like an incomplete copy. */
+    static final String DISABLED_NAME = NAME + ".off";
 
     private RestoreMarker() {}
 

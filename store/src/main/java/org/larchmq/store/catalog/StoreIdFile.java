@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * |      0 |     4 | crc     | CRC32C of the other 28 bytes   |
  * |      4 |     4 | magic   | "LMQI"                         |
  * |      8 |     4 | version | 1                              |
- * |     12 |     4 | reserved| zero                           |
+ * |     12 |     4 | backup  | 0; 1: see BackupManifest       |
  * |     16 |    16 | id      | random                         |
  * </pre>
  */

@@ -47,6 +47,9 @@ public enum StoreError {
             "start the release that wrote it, or a newer one"),
     NEEDS_UPGRADE(
             "the data directory must be converted before this release can open it", "run: larchmq upgrade --data DIR"),
+    INCOMPLETE_BACKUP(
+            "the data directory is an incomplete copy of a backup",
+            "copy the whole backup again into an empty directory, or accept the loss with: larchmq repair --data DIR"),
     ENTRY_TOO_LARGE(
             "the entry is larger than the log accepts",
             "send a smaller message, or raise the maximum entry size (at most a quarter of the segment size)"),
