@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.cluster.link.Addresses;
@@ -17,6 +19,7 @@ import org.slf4j.LoggerFactory;
 final class BootstrapGuard {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
     private static final int MAX_ATTEMPTS = 3;
+    private static final long PROMPT_ANSWER_MILLIS = 2_000;
 
     private final ClusterSettings cluster;
     private final String ownAddress;
@@ -36,7 +39,7 @@ final class BootstrapGuard {
     /** Whether this broker has to join its shard instead of creating it. Logs the reason. */
     boolean mustJoin() {
         for (String seed : cluster.seeds()) {
-            Optional<String> shard = shardAt(seed);
+            Optional<String> shard = cluster.isMainShard() ? shardAt(seed) : shardIfPrompt(seed);
             if (shard.isEmpty()) continue;
             if (shard.get().equals(cluster.shard())) {
                 LOG.warn(
@@ -81,9 +84,7 @@ final class BootstrapGuard {
         String why = "";
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             try {
-                return Question.status(address, tls, members).joined()
-                        ? Optional.of(shardOfMember(address))
-                        : Optional.empty();
+                return askShard(address);
             } catch (Question.Unanswered e) {
                 why = e.getMessage();
             } catch (IOException e) {
@@ -99,6 +100,33 @@ final class BootstrapGuard {
                 address,
                 why);
         return Optional.empty();
+    }
+
+    /**
+     * A broker answers only after this guard, so two that are each other's seeds must not both wait. A twin of a shard other than
+     * main is harmless, because it takes no clients until main has accepted it.
+     */
+    private Optional<String> shardIfPrompt(String address) {
+        if (resolved(address).equals(resolved(ownAddress))) return Optional.empty();
+        CompletableFuture<Optional<String>> shard = new CompletableFuture<>();
+        Thread asking = new Thread(
+                () -> {
+                    try {
+                        shard.complete(askShard(address));
+                    } catch (IOException e) {
+                        LOG.debug("No broker answers at {}", address, e);
+                        shard.complete(Optional.empty());
+                    }
+                },
+                "larchmq-cluster-query");
+        asking.setDaemon(true);
+        asking.start();
+        return shard.completeOnTimeout(Optional.empty(), PROMPT_ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private Optional<String> askShard(String address) throws IOException {
+        return Question.status(address, tls, members).joined() ? Optional.of(shardOfMember(address)) : Optional.empty();
     }
 
     private String shardOfMember(String address) throws IOException {
