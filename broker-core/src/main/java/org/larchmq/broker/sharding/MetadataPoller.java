@@ -3,6 +3,7 @@ package org.larchmq.broker.sharding;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.state.MetadataRecords;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
@@ -61,7 +62,25 @@ final class MetadataPoller {
                 records.checksum(),
                 network.sharedSettings(),
                 core.journal().featureLevel());
-        calls.call(ShardInfo.MAIN, target, ShardService.METADATA, poll.encode(), result -> replied(poll, result));
+        boolean isStranger = target != main && !directory.isAtKnownAddress(ShardInfo.MAIN);
+        calls.call(
+                ShardInfo.MAIN,
+                target,
+                ShardService.METADATA,
+                poll.encode(),
+                result -> replied(poll, isStranger ? withoutRetirement(result) : result));
+    }
+
+    private CallResult withoutRetirement(CallResult result) {
+        if (!(result instanceof CallResult.Answered answer) || answer.payload().length == 0) return result;
+        if (!MetadataCopy.decode(answer.payload())
+                .content()
+                .records()
+                .containsKey(ShardRecords.retiredKey(directory.storeId()))) return result;
+        return new CallResult.Refused(
+                ErrorCode.ILLEGAL_STATE,
+                "a restored 'main' at an unknown address has replaced or removed this shard."
+                        + " Remedy: if that is a rehearsal, give it another --cluster name; otherwise stop the brokers of this shard");
     }
 
     /**

@@ -46,7 +46,9 @@ final class ReplacedMainDetector {
         alarm.ringWithin(INTERVAL_MILLIS);
         byte[] request = new MetadataRequest.IsRetired(directory.storeId()).encode();
         for (String shard : network.reachableShards()) {
-            if (!shard.equals(ShardInfo.MAIN) && !isPolling.test(shard))
+            if (shard.equals(ShardInfo.MAIN) || isPolling.test(shard)) continue;
+            if (directory.leader(shard).isPresent()) calls.call(shard, ShardService.METADATA, request, this::replied);
+            else if (directory.isAtKnownAddress(shard))
                 calls.call(shard, ShardNetwork.ANY_STORE, ShardService.METADATA, request, this::replied);
         }
     }

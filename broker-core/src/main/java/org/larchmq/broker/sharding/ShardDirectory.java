@@ -121,6 +121,19 @@ public final class ShardDirectory {
         return shard(name).filter(shard -> shard.storeId() == storeId).isPresent();
     }
 
+    /**
+     * Whether some store of a shard is led from an address of this cluster. An unknown store may retire this one only then;
+     * elsewhere it may be the rehearsal of a restore.
+     */
+    boolean isAtKnownAddress(String shard) {
+        return network.leader(shard, ShardNetwork.ANY_STORE)
+                .filter(leader -> shards.stream()
+                        .flatMap(known -> known.brokers().stream())
+                        .anyMatch(broker ->
+                                broker.clusterAddress().equals(leader.broker().clusterAddress())))
+                .isPresent();
+    }
+
     /** Reads the records again, and returns whether the shards have changed. */
     boolean refresh() {
         List<ShardInfo> before = shards;

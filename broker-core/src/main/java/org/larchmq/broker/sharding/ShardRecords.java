@@ -105,7 +105,7 @@ public final class ShardRecords {
                 .toList();
     }
 
-    private static String retiredKey(long storeId) {
+    static String retiredKey(long storeId) {
         return RETIRED + Long.toHexString(storeId);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.larchmq.broker.commit.SimulatedLoop;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -21,6 +22,9 @@ import org.larchmq.store.io.SimulatedClock;
 public final class SimulatedShardNetwork {
     /** After this time a real link notices that its peer is silent. */
     private static final long TIMEOUT_MILLIS = 3_000;
+
+    /** A node whose name ends in this is a second store of a shard, at another address. */
+    public static final String COPY = "-copy";
 
     public int maxDelayMillis;
     public double lossRate;
@@ -143,15 +147,17 @@ public final class SimulatedShardNetwork {
             this.name = name;
             this.loop = loop;
             this.info = new ShardInfo(
-                    name,
+                    name.replace(COPY, ""),
                     storeIds.computeIfAbsent(name, absent -> ++lastStoreId),
                     List.of(new BrokerEndpoints(name + ":5682", name + ":5680", "")));
         }
 
         private Optional<Node> find(String shard, long storeId) {
-            return Optional.ofNullable(nodes.get(shard))
-                    .filter(node -> node.receiver != null && !cuts.contains(List.of(name, shard)))
-                    .filter(node -> storeId == ANY_STORE || storeId == node.info.storeId());
+            return Stream.of(shard, shard + COPY)
+                    .map(nodes::get)
+                    .filter(node -> node != null && node.receiver != null && !cuts.contains(List.of(name, node.name)))
+                    .filter(node -> storeId == ANY_STORE || storeId == node.info.storeId())
+                    .findFirst();
         }
 
         @Override
@@ -172,7 +178,8 @@ public final class SimulatedShardNetwork {
 
         @Override
         public Set<String> reachableShards() {
-            return nodes.keySet().stream()
+            return nodes.values().stream()
+                    .map(node -> node.info.name())
                     .filter(shard -> find(shard, ANY_STORE).isPresent())
                     .collect(Collectors.toSet());
         }
@@ -188,7 +195,11 @@ public final class SimulatedShardNetwork {
             target.inbound.add(call);
             loop.executeLater(call::fail, 30_000);
             Consumer<CallResult> reply = result -> carry(target, this, call, () -> call.complete(result));
-            carry(this, target, call, () -> target.receiver.received(name, info.storeId(), service, request, reply));
+            carry(
+                    this,
+                    target,
+                    call,
+                    () -> target.receiver.received(info.name(), info.storeId(), service, request, reply));
         }
 
         @Override
