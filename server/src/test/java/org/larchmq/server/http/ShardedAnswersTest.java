@@ -38,6 +38,7 @@ import org.larchmq.jms.extension.FoundMessage;
 import org.larchmq.jms.extension.LarchExtensions;
 import org.larchmq.jms.extension.Schedule;
 import org.larchmq.jms.extension.Seek;
+import org.larchmq.message.ImplicitGroup;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.AdministeredBroker.Ran;
 import org.larchmq.server.Shop;
@@ -137,6 +138,21 @@ class ShardedAnswersTest {
 
     private Map<String, Object> json(String line) {
         return Json.readObject(run(ExitCodes.OK, line + " -o json").out().getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void anImportKeepsTheMessagesOfARocketMqQueueOnItsShard() throws IOException {
+        String queue = "keyed.numbered";
+        for (int i = 0; i < MESSAGES; i++)
+            store(main, queue, 9_000 + i, 1, "properties", Map.of(ImplicitGroup.PROPERTY, 3, "_AMQ_DUPL_ID", "id" + i));
+        try {
+            assertThat(Json.objects(json("message browse " + queue).get("items")).stream()
+                            .map(message -> message.get("shard"))
+                            .distinct())
+                    .hasSize(1);
+        } finally {
+            run(ExitCodes.OK, "destination delete " + queue + " --yes");
+        }
     }
 
     private static Object without(Set<String> fields, Object json) {
