@@ -77,8 +77,43 @@ public record SubscriptionDefinition(
 
     /** Looks a definition up in a full copy of the metadata. */
     public static Optional<SubscriptionDefinition> find(Map<String, byte[]> records, SubscriptionName name) {
-        return Optional.ofNullable(records.get(PlacementUpdate.SUBSCRIPTIONS + name.key()))
-                .map(value -> decode(new ByteReader(ByteBuffer.wrap(value))));
+        return Optional.ofNullable(records.get(keyOf(name))).map(SubscriptionDefinition::fromBytes);
+    }
+
+    /** The key of a definition in the metadata. */
+    public static String keyOf(SubscriptionName name) {
+        return PlacementUpdate.SUBSCRIPTIONS + name.key();
+    }
+
+    public static SubscriptionDefinition fromBytes(byte[] value) {
+        return decode(new ByteReader(ByteBuffer.wrap(value)));
+    }
+
+    public byte[] toBytes() {
+        ByteWriter out = new ByteWriter(128);
+        encode(out);
+        return out.toByteArray();
+    }
+
+    /** The command line that creates this subscription. */
+    public String createCommand() {
+        return "larchmq subscription create " + quoted(topic) + " " + nameArguments()
+                + " --kind " + (isGroup() ? "group" : terms.shared() ? "shared" : "unshared")
+                + (terms.selector().isEmpty() ? "" : " --selector " + quoted(terms.selector()))
+                + (terms.noLocal() ? " --no-local" : "")
+                + (!isPattern && Wildcards.isPattern(topic) ? " --literal" : "");
+    }
+
+    public String deleteCommand() {
+        return "larchmq subscription delete " + nameArguments();
+    }
+
+    private String nameArguments() {
+        return quoted(terms.name()) + (terms.owner().isEmpty() ? "" : " --client " + quoted(terms.owner()));
+    }
+
+    private static String quoted(String argument) {
+        return "'" + argument.replace("'", "'\\''") + "'";
     }
 
     /** Whether a shard's subscription of this name can follow this definition without being replaced. */
@@ -89,13 +124,13 @@ public record SubscriptionDefinition(
     /** Describes the backlog that following this definition would discard, and the remedy. Only a restore leads to that. */
     public Optional<String> conflictWith(Subscription local, String shard) {
         if (fits(local) || local.unsettled() == 0) return Optional.empty();
-        String source = "'topic://" + local.destination().name() + "'";
+        String source = "topic://" + local.destination().name();
         return Optional.of("the durable " + name() + " has messages on shard '" + shard
-                + "', but the cluster defines it with another topic, selector or kind: save them with 'larchmq export --shard "
+                + "', but the cluster defines it with another topic, selector or kind, and it misses new messages there until these are gone:"
+                + " save them with 'larchmq export --shard "
                 + shard + "'"
-                + " while its topic is placed on that shard, then run: larchmq destination purge " + source
-                + " --subscription '" + terms.name() + "'"
-                + (terms.owner().isEmpty() ? "" : " --client '" + terms.owner() + "'") + " --shard " + shard);
+                + " while its topic is placed on that shard, then run: larchmq destination purge " + quoted(source)
+                + " --subscription " + nameArguments() + " --shard " + shard);
     }
 
     /** Throws SUBSCRIPTION_CONFLICT if there is a {@link #conflictWith} a shard's subscription. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.door.Rooms;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.ShardReport;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
@@ -33,31 +34,55 @@ public final class UnreachableData {
                 .filter(ownership::isPlacedElsewhere)
                 .toList();
         List<String> found = new ArrayList<>();
+        boolean canHandOver = !elsewhere.isEmpty() && canHandOver();
         leftovers
                 .contentsByDestination(elsewhere)
-                .forEach((destination, contents) ->
-                        found.add(contents + ", but is placed elsewhere: to deliver them, " + remedyFor(destination)));
+                .forEach((destination, contents) -> found.add(contents + ", but is placed elsewhere: to deliver them, "
+                        + remedyFor(destination, canHandOver)));
         for (Subscription local : rooms.topology().subscriptions().durable())
             problemOf(local).ifPresent(found::add);
+        found.addAll(rooms.subscriptions().inventory().problems());
         return ShardReport.ofObstacles(found).obstacles();
     }
 
-    private String remedyFor(Destination destination) {
+    private String remedyFor(Destination destination, boolean canHandOver) {
         if (ownership.move() != null) return "check again when the running move has ended (see 'larchmq move show')";
         if (ownership.routes().ruleFor(destination.name()).isChanging())
             return "check again when the change of its rule has ended (see 'larchmq placement list')";
-        return "run: larchmq placement set "
-                + (destination.isPattern() ? "MATCHING_TOPIC" : "'" + destination.name() + "'") + " --shards "
-                + ownership.self();
+        if (canHandOver) return "run: larchmq shard drain " + ownership.self() + " --move";
+        if (destination.isPattern()) return "run: larchmq placement set MATCHING_TOPIC --shards " + ownership.self();
+        // several shards can have such partitions, so all of them must print the same command
+        return "run: larchmq placement set '" + destination.name() + "' --shards "
+                + (ownership.routes().route(destination.name()).isPartitioned()
+                        ? String.join(",", ownership.routes().shardNames()) + " --by key"
+                        : ownership.self());
+    }
+
+    /** Whether a drain would move the messages to their owners, and change no rule. A move waits for undefined subscriptions. */
+    private boolean canHandOver() {
+        return !ownership.isMain()
+                && rooms.shard().journal().supports(FeatureLevel.V3)
+                && ownership.routes().rules().stream()
+                        .noneMatch(
+                                rule -> rule.isChanging() || rule.to().shards().contains(ownership.self()))
+                && rooms.topology().subscriptions().durable().stream().noneMatch(this::isUndefinedBacklog);
+    }
+
+    private boolean isUndefinedBacklog(Subscription local) {
+        return local.unsettled() > 0
+                && !local.destination().isRetryTopic()
+                && ownership.definition(SubscriptionName.of(local)) == null;
     }
 
     private Optional<String> problemOf(Subscription local) {
         SubscriptionName name = SubscriptionName.of(local);
         SubscriptionDefinition defined = ownership.definition(name);
         if (defined != null) return defined.conflictWith(local, ownership.self());
-        if (ownership.isMain() || local.destination().isRetryTopic() || local.unsettled() == 0) return Optional.empty();
+        // main may have it without a definition, and defines it when the topic is placed here
+        if (ownership.isMain() || !isUndefinedBacklog(local) || ownership.isPlacedElsewhere(local.destination()))
+            return Optional.empty();
         return Optional.of("the durable " + name + " of " + local.destination()
-                + " has messages, but the cluster does not define it: run 'larchmq subscription create' with its terms,"
-                + " and then consume or delete it");
+                + " has messages, but the cluster does not define it: to consume or delete it, first run: "
+                + SubscriptionDefinition.of(local).createCommand());
     }
 }

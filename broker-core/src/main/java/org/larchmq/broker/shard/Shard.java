@@ -260,7 +260,7 @@ public final class Shard {
         LargeBodies bodies = new LargeBodies(log, state.logPins());
         this.door = new Door(rooms, sessions, bodies, admission.maxMessageBytes());
         long memoryBytes = settings.limits().memoryBudgetBytes();
-        sharding.registry().checkAdoptionWith(rooms.subscriptions()::conflictsWith);
+        sharding.registry().restoreWith(rooms.subscriptions().inventory());
         this.administration = () -> new Administrator(
                 rooms,
                 sessions,
@@ -320,7 +320,7 @@ public final class Shard {
                 core,
                 guard,
                 topology,
-                new SubscriptionCoordinator(core, topology, queries),
+                new SubscriptionCoordinator(core, topology, queries, sharding.metadata()),
                 new Sends(core, admission, writer, timings),
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
                 new GroupRegistry(core),

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
@@ -36,18 +36,20 @@ final class MainRecovery {
     /** By former store of main; only below feature level 3, where the log cannot hold them. */
     private final Map<Long, MergeBase> unloggedBases = new TreeMap<>();
 
-    private Function<Map<String, byte[]>, List<String>> findConflicts = copy -> List.of();
+    private final Supplier<RestoreParticipant> participant;
 
-    MainRecovery(Foundation core, ShardNetwork network, ShardCalls calls, ClusterMetadata metadata) {
+    MainRecovery(
+            Foundation core,
+            ShardNetwork network,
+            ShardCalls calls,
+            ClusterMetadata metadata,
+            Supplier<RestoreParticipant> participant) {
+        this.participant = participant;
         this.core = core;
         this.records = core.state().metadata();
         this.network = network;
         this.calls = calls;
         this.metadata = metadata;
-    }
-
-    void checkAdoptionWith(Function<Map<String, byte[]>, List<String>> conflicts) {
-        findConflicts = conflicts;
     }
 
     /** Returns whether a shard has changes that main lacks, and begins to adopt them. The next poll repeats a failed attempt. */
@@ -83,8 +85,12 @@ final class MainRecovery {
     /** Installs a later version of this store's own history, as after a rollback of its disk. */
     private void catchUp(String shard, MetadataCopy copy) {
         long before = metadata.version();
-        metadata.install(copy);
-        if (metadata.version() == before) return;
+        if (copy.content().version() <= before) return;
+        Map<String, byte[]> changes = new TreeMap<>(copy.entryFor(records).records());
+        Map<String, byte[]> amendments = participant.get().amend(changes, false);
+        changes.putAll(amendments);
+        if (amendments.isEmpty()) metadata.install(copy);
+        else metadata.writeAfter(copy.content().version(), changes);
         LOG.warn(
                 "LMQ531 Shard 'main' had metadata version {} and has adopted version {} from shard '{}': its data directory is an older copy",
                 before,
@@ -94,15 +100,16 @@ final class MainRecovery {
 
     private void merge(String shard, MetadataCopy copy, ShardInfo former, MergeBase base) {
         MetadataMerge merge = MetadataMerge.of(base, records, copy);
-        adopt(copy, former, merge.changes());
+        adopt(copy, former, merge.changes(), false);
         LOG.warn(
                 "LMQ536 Shard 'main' has adopted metadata from shard '{}' that it lacked when it was replaced. Records left out because of later changes: {}",
                 shard,
                 merge.superseded().isEmpty() ? "none" : String.join(", ", merge.superseded()));
     }
 
-    private void adopt(MetadataCopy copy, ShardInfo former, Map<String, byte[]> adopted) {
+    private void adopt(MetadataCopy copy, ShardInfo former, Map<String, byte[]> adopted, boolean isContinuation) {
         Map<String, byte[]> changes = new TreeMap<>(adopted);
+        changes.putAll(participant.get().amend(adopted, isContinuation));
         changes.putAll(ShardRecords.retire(former));
         MergeBase base = MergeBase.of(copy);
         boolean isLogged = core.journal().supports(FeatureLevel.V3);
@@ -131,31 +138,38 @@ final class MainRecovery {
         if (shards.isEmpty())
             throw refusal("no other shard is known; start this broker with --seed and a broker of another shard");
         CompletableFuture<Void> done = new CompletableFuture<>();
+        askAll(
+                shards,
+                new MetadataRequest.Fetch(),
+                copies -> askAll(
+                        shards,
+                        new MetadataRequest.HasOtherMain(ownStoreId),
+                        witnesses -> calls.finish(done, () -> adoptNewest(copies, witnesses, ownStoreId, force))));
+        return done;
+    }
+
+    /** Prefers the store that the metadata names to a restored copy that runs beside it. */
+    private void askAll(Set<String> shards, MetadataRequest request, Consumer<Map<String, CallResult>> then) {
+        Map<String, Long> running = new TreeMap<>();
+        for (ShardInfo shard : ShardRecords.shards(records)) {
+            if (network.leader(shard.name(), shard.storeId()).isPresent()) running.put(shard.name(), shard.storeId());
+        }
         Map<String, CallResult> replies = new TreeMap<>();
         for (String shard : shards) {
             calls.call(
                     shard,
-                    ShardNetwork.ANY_STORE,
+                    running.getOrDefault(shard, ShardNetwork.ANY_STORE),
                     ShardService.METADATA,
-                    new MetadataRequest.Fetch().encode(),
+                    request.encode(),
                     result -> {
                         replies.put(shard, result);
-                        if (replies.size() < shards.size()) return;
-                        try {
-                            adoptNewest(replies, ownStoreId, force);
-                            calls.whenDurable(() -> done.complete(null));
-                        } catch (ProtocolException e) {
-                            done.completeExceptionally(e);
-                        } catch (StoreException e) {
-                            done.completeExceptionally(new ProtocolException(ErrorCode.DISK_FULL, e.getMessage()));
-                            if (!e.error().isPassing()) throw e;
-                        }
+                        if (replies.size() == shards.size()) then.accept(replies);
                     });
         }
-        return done;
     }
 
-    private void adoptNewest(Map<String, CallResult> replies, long ownStoreId, boolean force) {
+    private void adoptNewest(
+            Map<String, CallResult> replies, Map<String, CallResult> witnesses, long ownStoreId, boolean force) {
         MetadataCopy newest = newest(replies);
         if (metadata.isOriginal() && mergeOtherReplacements(replies, ownStoreId)) return;
         List<ShardInfo> shards = ShardRecords.shards(newest.content().records());
@@ -163,24 +177,32 @@ final class MainRecovery {
             throw refusal("this store is shard 'main' already");
         ShardInfo former = shards.get(0);
         requireStopped(former);
+        witnesses.forEach((shard, reply) -> {
+            if (MetadataRequest.isYes(reply))
+                throw refusal("shard '" + shard + "' still reaches the previous store; "
+                        + ShardRegistry.STILL_RUNNING_REMEDY);
+        });
         List<String> missing = shards.stream()
                 .skip(1)
                 .map(ShardInfo::name)
                 .filter(name -> !(replies.get(name) instanceof CallResult.Answered))
                 .toList();
-        List<String> conflicts = findConflicts.apply(newest.content().records());
-        if (!missing.isEmpty() && !force) {
-            throw refusal("these shards are unreachable and may have newer metadata: " + String.join(", ", missing)
-                    + "; start them, or add --force"
-                    + (conflicts.isEmpty()
-                            ? ""
-                            : ". Resolve these conflicts first, or their subscriptions can miss new messages: "
-                                    + String.join("; ", conflicts)));
-        }
-        if (!conflicts.isEmpty() && !force)
+        List<String> conflicts =
+                participant.get().conflictsWith(newest.content().records());
+        if (!conflicts.isEmpty())
             throw refusal("its backlogs conflict with the newest metadata; " + String.join("; ", conflicts)
                     + "; then repeat this command");
-        adopt(newest, former, newest.entryFor(records).records());
+        List<String> gaps = participant.get().gapsIn(newest.content().records());
+        String afterwards = gaps.isEmpty() ? "" : ". After the replacement, note that " + String.join("; ", gaps);
+        if (!missing.isEmpty() && !force) {
+            throw refusal("these shards are unreachable and may have newer metadata: " + String.join(", ", missing)
+                    + "; start them, or add --force" + afterwards);
+        }
+        if (!gaps.isEmpty() && !force)
+            throw refusal("its durable subscriptions cannot be brought up to date; add --force" + afterwards);
+        List<ShardInfo> own = ShardRecords.shards(records);
+        boolean isContinuation = own.size() > 1 && own.get(0).storeId() == former.storeId();
+        adopt(newest, former, newest.entryFor(records).records(), isContinuation);
     }
 
     /** Merges the copies from stores that had replaced the same main as this one. Returns whether there were any. */
@@ -207,7 +229,7 @@ final class MainRecovery {
         if (rival.isPresent())
             throw refusal("the previous store is still running at "
                     + rival.get().broker().clusterAddress()
-                    + "; stop its brokers first, or stop the restored copy if that is only a test");
+                    + "; " + ShardRegistry.STILL_RUNNING_REMEDY);
     }
 
     private MetadataCopy newest(Map<String, CallResult> replies) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.SettingEntry.MetadataChanged;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ProtocolException;
@@ -90,6 +91,27 @@ public sealed interface MetadataRequest {
         }
     }
 
+    /**
+     * Type 8: asks a restored store whether it can follow a full copy of the metadata. The reply describes its conflicts in UTF-8,
+     * and is empty if it has none.
+     */
+    record Conflicts(MetadataChanged copy) implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            ByteWriter out = new ByteWriter(256).putByte(8);
+            copy.encode(out);
+            return out.toByteArray();
+        }
+    }
+
+    /** Type 9: asks a shard whether it reaches its main, and that is not this store. The reply is one byte, 1 if so. */
+    record HasOtherMain(long storeId) implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return new ByteWriter(16).putByte(9).putLong(storeId).toByteArray();
+        }
+    }
+
     /** The reply to a request that has a yes or no answer. */
     static CallResult reply(boolean yes) {
         return new CallResult.Answered(new byte[] {(byte) (yes ? 1 : 0)});
@@ -116,6 +138,8 @@ public sealed interface MetadataRequest {
             case 5 -> new CatchUp(in.getLong(), in.getLong(), in.getLong());
             case 6 -> new Settled(in.getLong());
             case 7 -> new HasParts(ShardInfo.decodeName(in));
+            case 8 -> new Conflicts(MetadataChanged.decode(in));
+            case 9 -> new HasOtherMain(in.getLong());
             default -> throw ProtocolException.malformed("unknown metadata request");
         };
     }

@@ -3,9 +3,11 @@ package org.larchmq.broker.sharding;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 
@@ -78,6 +80,19 @@ public final class ShardCalls {
         } catch (StoreException e) {
             if (!e.error().isPassing()) throw e;
             reply.accept(new CallResult.Unavailable(String.valueOf(e.getMessage()), true));
+        }
+    }
+
+    /** Runs the last step of a command, and completes the command when the step is durable or refused. */
+    void finish(CompletableFuture<Void> command, Runnable step) {
+        try {
+            step.run();
+            whenDurable(() -> command.complete(null));
+        } catch (ProtocolException e) {
+            command.completeExceptionally(e);
+        } catch (StoreException e) {
+            command.completeExceptionally(new ProtocolException(ErrorCode.DISK_FULL, e.getMessage()));
+            if (!e.error().isPassing()) throw e;
         }
     }
 

@@ -1,5 +1,7 @@
 package org.larchmq.broker.sharding;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,7 +11,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
@@ -23,6 +24,10 @@ import org.slf4j.LoggerFactory;
 /** Admits, replaces and removes shards on main, and reports their progress. Confined to the shard's event loop. */
 @NullMarked
 public final class ShardRegistry {
+    static final String STILL_RUNNING_REMEDY =
+            "if this is a rehearsal, stop the restored copy and start it with another --cluster name;"
+                    + " to replace that store, stop its brokers first";
+
     private static final Logger LOG = LoggerFactory.getLogger(ShardRegistry.class);
 
     private final Foundation core;
@@ -30,6 +35,7 @@ public final class ShardRegistry {
     private final ShardNetwork network;
     private final ShardDirectory directory;
     private final ClusterMetadata metadata;
+    private final ShardCalls calls;
     private final MetadataPublisher publisher;
     private final MainRecovery recovery;
     private final NameReuseGuard nameReuse;
@@ -39,6 +45,7 @@ public final class ShardRegistry {
     private final Map<String, List<String>> differingSettings = new HashMap<>();
     private final Map<String, Integer> featureLevels = new HashMap<>();
     private boolean hasReportedOrphan;
+    private RestoreParticipant participant = new RestoreParticipant() {};
     private Runnable shardReported = () -> {};
     private Runnable shardRemoved = () -> {};
 
@@ -53,9 +60,10 @@ public final class ShardRegistry {
         this.network = network;
         this.directory = directory;
         this.metadata = metadata;
+        this.calls = calls;
         this.publisher = new MetadataPublisher(core, directory.self(), calls);
         this.nameReuse = new NameReuseGuard(core.state(), directory, calls);
-        this.recovery = new MainRecovery(core, network, calls, metadata);
+        this.recovery = new MainRecovery(core, network, calls, metadata, () -> participant);
     }
 
     /** The metadata version that a shard has committed; -1 until it has reported to this leader. */
@@ -78,9 +86,8 @@ public final class ShardRegistry {
         shardRemoved = listener;
     }
 
-    /** Sets what lists the conflicts between the data of a restored main and the records that it is about to adopt. */
-    public void checkAdoptionWith(Function<Map<String, byte[]>, List<String>> conflicts) {
-        recovery.checkAdoptionWith(conflicts);
+    public void restoreWith(RestoreParticipant state) {
+        participant = state;
     }
 
     /** Waits until some shards have committed a version, and reports those that have not done so in time. */
@@ -167,11 +174,35 @@ public final class ShardRegistry {
     /**
      * Accepts a restored store in place of a shard's previous one.
      *
-     * @param force whether main is replaced although some shards cannot be asked for their metadata, or its data conflicts with it
+     * @param force whether main is replaced although some shards cannot be asked for their metadata, or that lacks its subscriptions
      */
     public CompletableFuture<Void> replace(String name, boolean force) {
         if (name.equals(ShardInfo.MAIN) && directory.isMain())
             return recovery.takeOver(directory.storeId(), force).thenRun(() -> directory.setOrphan(null));
+        ShardInfo next = requireReplaceable(name);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        byte[] request =
+                new MetadataRequest.Conflicts(MetadataCopy.full(records).content()).encode();
+        calls.call(
+                name,
+                next.storeId(),
+                ShardService.METADATA,
+                request,
+                result -> calls.finish(done, () -> {
+                    // release 0.3 refuses the request, and is accepted unchecked
+                    if (result instanceof CallResult.Unavailable
+                            || requireReplaceable(name).storeId() != next.storeId())
+                        throw refusal("the restored store of shard '" + name + "' did not answer; repeat this command");
+                    if (result instanceof CallResult.Answered answer && answer.payload().length > 0)
+                        throw refusal("the backlogs of the restored shard '" + name + "' conflict with the metadata; "
+                                + new String(answer.payload(), UTF_8)
+                                + "; run both on the restored broker, then repeat this command");
+                    accept(next);
+                }));
+        return done;
+    }
+
+    private ShardInfo requireReplaceable(String name) {
         metadata.checkChangeable();
         if (applicant(name).isEmpty() && directory.leader(name).isPresent()) {
             throw refusal("shard '" + name
@@ -184,8 +215,13 @@ public final class ShardRegistry {
         if (rival.isPresent()) {
             throw refusal("the previous store of shard '" + name + "' is still running at "
                     + rival.get().broker().clusterAddress()
-                    + "; stop its brokers first, or stop the restored copy if that is only a test");
+                    + "; " + STILL_RUNNING_REMEDY);
         }
+        return next;
+    }
+
+    private void accept(ShardInfo next) {
+        String name = next.name();
         Map<String, byte[]> changes = new TreeMap<>();
         directory.shard(name).map(ShardRecords::retire).ifPresent(changes::putAll);
         // from now on the restored store answers for the transactions of the previous one
@@ -195,13 +231,10 @@ public final class ShardRegistry {
         metadata.write(changes);
         applicants.remove(name);
         publisher.forget(name);
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        core.cycle().whenCommitted(null, () -> done.complete(null));
-        return done;
     }
 
     /** Begins to check on main that it has not been replaced. */
-    void watchForReplacement(ShardCalls calls) {
+    void watchForReplacement() {
         new ReplacedMainDetector(core, network, directory, calls, metadata, publisher::isPolling).start();
     }
 
@@ -237,6 +270,13 @@ public final class ShardRegistry {
             reply.accept(MetadataRequest.reply(ShardRecords.isRetired(records, asked.storeId())));
         } else if (request instanceof MetadataRequest.HasParts asked) {
             reply.accept(MetadataRequest.reply(nameReuse.hasPartsOf(asked.coordinator())));
+        } else if (request instanceof MetadataRequest.Conflicts asked) {
+            reply.accept(new CallResult.Answered(
+                    String.join("; ", participant.conflictsWith(asked.copy().records()))
+                            .getBytes(UTF_8)));
+        } else if (request instanceof MetadataRequest.HasOtherMain asked) {
+            reply.accept(MetadataRequest.reply(directory.leader(ShardInfo.MAIN).isPresent()
+                    && !directory.isRegistered(ShardInfo.MAIN, asked.storeId())));
         } else if (request instanceof MetadataRequest.Settled settled) {
             boolean isRecorded =
                     core.journal().supports(FeatureLevel.V3) && ShardRecords.isRetired(records, settled.storeId());
@@ -299,6 +339,7 @@ public final class ShardRegistry {
             metadata.write(ShardRecords.put(shard));
         if (isNew) LOG.info("Shard '{}' has joined the cluster", name);
         shardReported.run();
+        participant.beforeCopy();
 
         List<String> differing = differences(poll.settings());
         if (!differing.equals(differingSettings.put(name, differing)) && !differing.isEmpty()) {

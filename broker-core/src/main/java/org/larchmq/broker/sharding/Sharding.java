@@ -29,7 +29,7 @@ public record Sharding(ShardDirectory directory, ShardCalls calls, ClusterMetada
                 calls.execute(directory::notifyListeners);
             }
         });
-        if (directory.isMain()) registry.watchForReplacement(calls);
+        if (directory.isMain()) registry.watchForReplacement();
         else new MetadataPoller(core, network, directory, calls, metadata).poll();
     }
 }

@@ -23,6 +23,7 @@ import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionDefinition.State;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.ownership.WaitCycles;
+import org.larchmq.broker.sharding.ClusterMetadata;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.TopicSubscriptions;
@@ -46,6 +47,7 @@ public final class SubscriptionCoordinator {
     private final TopicSubscriptions subscriptions;
     private final Ownership ownership;
     private final ShardQueries queries;
+    private final SubscriptionInventory inventory;
     private final Map<SubscriptionName, Transition> transitions = new HashMap<>();
 
     /** A creation or deletion that waits for shards. */
@@ -63,7 +65,8 @@ public final class SubscriptionCoordinator {
         void deleted(SubscriptionDefinition existing);
     }
 
-    public SubscriptionCoordinator(Foundation core, Topology topology, ShardQueries queries) {
+    public SubscriptionCoordinator(Foundation core, Topology topology, ShardQueries queries, ClusterMetadata metadata) {
+        this.inventory = new SubscriptionInventory(core, topology, metadata);
         this.state = core.state();
         this.cycle = core.cycle();
         this.topology = topology;
@@ -78,14 +81,8 @@ public final class SubscriptionCoordinator {
         });
     }
 
-    /** Describes the local backlogs that conflict with the definitions in a full copy of the metadata. */
-    public List<String> conflictsWith(Map<String, byte[]> records) {
-        List<String> conflicts = subscriptions.durable().stream()
-                .flatMap(local -> SubscriptionDefinition.find(records, SubscriptionName.of(local))
-                        .flatMap(defined -> defined.conflictWith(local, ownership.self()))
-                        .stream())
-                .toList();
-        return ShardReport.ofObstacles(conflicts).obstacles();
+    public SubscriptionInventory inventory() {
+        return inventory;
     }
 
     /** Resumes the transitions of an earlier leader. */
@@ -246,6 +243,7 @@ public final class SubscriptionCoordinator {
             SubscriptionDefinition existing = current(name);
             if (existing != null) authorizer.checkUse(existing);
             if (existing != null && (existing.state() == State.DELETING || existing.matches(wanted))) {
+                inventory.markUsed(name);
                 if (existing.state() != State.ACTIVE) afterTransition(again);
                 else ask(shardsOf(existing), ShardQuery.Kind.APPLIED, "", report -> finish());
                 return;

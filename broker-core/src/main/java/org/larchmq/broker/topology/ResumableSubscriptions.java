@@ -83,6 +83,10 @@ public final class ResumableSubscriptions {
         return isTransferring && keys.containsKey(subscription);
     }
 
+    public static boolean isCarrier(Subscription subscription) {
+        return subscription.isDurable() && subscription.terms().owner().startsWith(CARRIER_PREFIX);
+    }
+
     /** Logs an empty carrier for a subscription that {@link #isKept}. */
     public Subscription createCarrier(Subscription subscription) {
         SubscriptionTerms terms = subscription.terms();
@@ -103,7 +107,7 @@ public final class ResumableSubscriptions {
     public void takeOver(CommitCycle cycle, OwedWork owed) {
         List<Subscription> carriers = state.destinations().stream()
                 .flatMap(topic -> topic.subscriptions().stream())
-                .filter(each -> each.isDurable() && each.terms().owner().startsWith(CARRIER_PREFIX))
+                .filter(ResumableSubscriptions::isCarrier)
                 .toList();
         for (Subscription carrier : carriers) {
             inherit(carrier);

@@ -2,6 +2,7 @@ package org.larchmq.broker.topology;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
@@ -13,6 +14,7 @@ import org.larchmq.broker.journal.TopologyEntry.SelectorChanged;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionCreated;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionDeleted;
 import org.larchmq.broker.journal.TopologyEntry.Terms;
+import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.SelectorSyntaxException;
@@ -48,6 +50,7 @@ public final class TopicSubscriptions {
     private final Dispatcher dispatcher;
     private final LongSupplier logEnd;
     private final ResumableSubscriptions resumable;
+    private Consumer<SubscriptionName> durableUsed = name -> {};
 
     public TopicSubscriptions(
             BrokerSettings settings,
@@ -67,6 +70,11 @@ public final class TopicSubscriptions {
 
     public ResumableSubscriptions resumable() {
         return resumable;
+    }
+
+    /** Sets the listener that runs before a durable subscription is opened, created, changed or deleted. It must not append. */
+    public void onDurableUsed(Consumer<SubscriptionName> listener) {
+        durableUsed = listener;
     }
 
     /** After recovery: durable subscriptions say what they want before they have a consumer. */
@@ -109,6 +117,7 @@ public final class TopicSubscriptions {
         if (existing.terms().shared() != shared) throw conflict(existing);
         boolean same = existing.destination() == topic && existing.terms().equals(terms);
         if (same && (shared || !active)) {
+            if (terms.durable()) durableUsed.accept(SubscriptionName.of(existing));
             state.resumption().resume(existing, token, false);
             return existing;
         }
@@ -120,6 +129,7 @@ public final class TopicSubscriptions {
 
     public Subscription openGroup(Destination topic, SubscriptionTerms terms, Subscription existing, GroupStart start) {
         journal.require(FeatureLevel.V2, "a consumer group");
+        durableUsed.accept(new SubscriptionName(terms.owner(), terms.name()));
         if (existing == null) {
             checkCount(state.durableSubscriptions());
             TopicQueues.start(journal, topic);
@@ -240,6 +250,7 @@ public final class TopicSubscriptions {
             state.resumption().resume(subscription, resumeToken, true);
             return made(subscription);
         }
+        durableUsed.accept(new SubscriptionName(terms.owner(), terms.name()));
         journal.append(new SubscriptionCreated(
                 state.nextId(),
                 topic.id(),
@@ -266,7 +277,9 @@ public final class TopicSubscriptions {
      * @throws ProtocolException SUBSCRIPTION_UNKNOWN or SUBSCRIPTION_IN_USE
      */
     public void unsubscribe(String clientId, String name) {
-        journal.append(new SubscriptionDeleted(findUnused(clientId, name).id()));
+        Subscription unused = findUnused(clientId, name);
+        durableUsed.accept(SubscriptionName.of(unused));
+        journal.append(new SubscriptionDeleted(unused.id()));
     }
 
     /**

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.message.DestinationKind.QUEUE;
 import static org.larchmq.message.DestinationKind.TOPIC;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.shard.CapturedLog;
 import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.subscription.TopologyReconciler;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedDisk;
@@ -92,55 +95,158 @@ class ClusterRestoreTest extends ShardScenario {
         assertThat(state("b").settings().values().get("queue://q")).containsEntry("redelivery.maxDeliveries", "20");
     }
 
-    @Test
-    void aDeletedSubscriptionThatMainBringsBackIsNamed() {
-        place("t", "main", "b");
-        define("t", "");
-        SimulatedDisk backup = shards.backUp("main");
-        ask(then -> connect("main").unsubscribe("audit", then));
-        shards.restore("main", backup);
-        try (CapturedLog log = new CapturedLog(StrandedDataRecovery.class)) {
-            shards.replace("main", false);
-            assertThat(log.lines()).singleElement().asString().contains("LMQ286", "'audit'");
-        }
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeletedSubscriptionStaysDeleted(boolean isPlaced) {
+        shards.restore("main", backUpAndUnsubscribe(isPlaced));
+        shards.replace("main", false);
+
+        assertThat(shardsWithSubscription()).isEmpty();
+        assertThat(unreachableOn("main")).isEmpty();
     }
 
     @Test
-    void aBacklogUnderAnotherDefinitionPreventsTheReplacement() {
-        subscribeOnEmptyMain("t");
+    void aSubscriptionThatHasReturnedToMainIsNotTakenForDeleted() {
+        place("t", "main", "b");
+        define("t", "");
+        store("main", TOPIC, "t", new Draft());
+        SimulatedDisk backup = shards.backUp("main");
+        place("t", "main");
+        admin(admin -> admin.prune("t", false));
+        shards.restore("main", backup);
+        shards.replace("main", false);
 
-        assertThatThrownBy(() -> shards.replace("main", false)).hasMessageContainingAll("'audit'", "larchmq export");
+        assertThat(backlogOn("main")).isEqualTo(1);
+        assertThat(unreachableOn("main")).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"t", "other"})
-    void aBacklogUnderAnotherDefinitionSurvivesAForcedReplacement(String topic) {
+    @ValueSource(strings = {"consume", "create", "delete"})
+    void aDeletionThatMainLearnsLateIsReportedUntilSomebodyActs(String action) {
+        restoreOnlyMain(backUpAndUnsubscribe(true));
+        shards.names.forEach(shards::start);
+        shards.advance(2_000);
+        shards.crash("main");
+        shards.start("main");
+        shards.advance(3_000);
+
+        assertThat(backlogOn("main")).isEqualTo(1);
+        assertThat(unreachableOn("main"))
+                .singleElement()
+                .asString()
+                .contains("subscription delete 'audit'", "subscription create 't' 'audit' --kind shared");
+        switch (action) {
+            case "consume" -> subscribeOnMain("t", "");
+            case "create" -> define("t", "");
+            default -> unsubscribe();
+        }
+        shards.advance(1_000);
+        assertThat(unreachableOn("main")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"empty", "restored", "merged"})
+    void mainRegainsTheSubscriptionsThatOnlyItHad(String how) {
+        SimulatedDisk backup = how.equals("empty") ? new SimulatedDisk(1) : shards.backUp("main");
+        subscribeOnMain("t", "a = 'old'");
+        shards.advance(100);
+        subscribeOnMain("t", "a = 'new'");
+        shards.advance(100);
+        if (how.equals("merged")) shards.names.forEach(shards::crash);
+        shards.restore("main", backup);
+        shards.replace("main", how.equals("merged"));
+        shards.names.forEach(shards::start);
+        shards.advance(2_000);
+
+        store("main", TOPIC, "t", new Draft().property("a", "new"));
+        assertThat(subscribeOnMain("t", "a = 'new'")).isEqualTo(ErrorCode.OK);
+        assertThat(backlogOn("main")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t, false", "t, true", "other, true"})
+    void aBacklogUnderAnotherDefinitionPreventsTheReplacement(String topic, boolean force) {
         subscribeOnEmptyMain(topic);
 
-        try (CapturedLog log = new CapturedLog(TopologyReconciler.class)) {
-            shards.replace("main", true);
-            assertThat(log.lines())
-                    .singleElement()
-                    .asString()
-                    .contains("LMQ285", "misses", "larchmq destination purge");
-        }
-
-        assertThat(subscribeOnMain("t", "a = 1")).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
-        assertThat(state("main").findSubscription(true, "", "audit").unsettled())
-                .isEqualTo(1);
-        assertThat(unreachableOn("main")).singleElement().asString().contains("larchmq destination purge");
+        assertThatThrownBy(() -> shards.replace("main", force)).hasMessageContainingAll("'audit'", "larchmq export");
+        assertThat(backlogOn("main")).isEqualTo(1);
     }
 
     @Test
-    void theRefusalThatSuggestsForceAlsoNamesTheConflicts() {
-        subscribeOnEmptyMain("t");
-        shards.crash("c");
+    void aBacklogUnderAnotherDefinitionSurvivesAMerge() {
+        place("t", "main", "b");
+        define("t", "");
+        store("main", TOPIC, "t", new Draft());
+        SimulatedDisk backup = shards.backUp("main");
+        define("t", "a = 1");
+        restoreOnlyMain(backup);
+        try (CapturedLog log = new CapturedLog(TopologyReconciler.class)) {
+            shards.names.forEach(shards::start);
+            shards.advance(2_000);
+            assertThat(log.lines()).singleElement().asString().contains("LMQ285");
+        }
 
-        assertThatThrownBy(() -> shards.replace("main", false)).hasMessageContainingAll("--force", "'audit'", "miss");
+        assertThat(subscribeOnMain("t", "a = 1")).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
+        assertThat(backlogOn("main")).isEqualTo(1);
+        assertThat(unreachableOn("main")).singleElement().asString().contains("misses", "larchmq destination purge");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRemediesOfTwoShardsForOneKeyedQueueAgree(boolean ownOtherSlots) {
+        shards = new SimulatedShards(1, SimulatedBroker.SETTINGS, "main", "b", "c", "d");
+        List<String> restored = List.of("b", "c");
+        if (ownOtherSlots) place("other", "b", "c");
+        place("q", "b", "c");
+        Map<String, SimulatedDisk> backups = new HashMap<>();
+        for (String shard : restored) {
+            store(shard, QUEUE, "q", new Draft());
+            backups.put(shard, shards.backUp(shard));
+            drain(shard, "q");
+        }
+        place("q", "main", "d");
+        admin(admin -> admin.prune("q", false));
+        store("main", QUEUE, "q", new Draft());
+        for (String shard : restored) {
+            shards.restore(shard, backups.get(shard));
+            shards.replace(shard, false);
+        }
+
+        List<String> transcript = new ArrayList<>();
+        for (String remedy :
+                restored.stream().map(shard -> unreachableOn(shard).get(0)).toList()) {
+            new SimulatedOperator(shards, transcript).follow(remedy);
+            shards.advance(5_000);
+        }
+        assertThat(transcript).as("two commands and no refusal").hasSize(2);
+        assertThat(shards.routes().route("q").finalOwners()).contains("main", "d");
+        assertThat(shards.routes().readers(QUEUE, "q").stream()
+                        .mapToLong(shard -> state(shard).find(false, "q").unsettledMessages())
+                        .sum())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void noRemedyCreatesASubscriptionThatMainHas() {
+        place("t", "b");
+        define("t", "");
+        store("b", TOPIC, "t", new Draft());
+        SimulatedDisk backup = shards.backUp("b");
+        new SimulatedOperator(shards, new ArrayList<>()).run("placement set t --shards main --move");
+        shards.advance(5_000);
+        admin(admin -> admin.prune("t", false));
+        shards.restore("b", backup);
+        shards.replace("b", false);
+
+        assertThat(unreachableOn("b")).singleElement().asString().contains("placement set 't' --shards b");
+        place("t", "b");
+        assertThat(unreachableOn("b")).isEmpty();
+        assertThat(backlogOn("b")).isEqualTo(1);
     }
 
     @Test
     void messagesOfAPrunedPartitionAreReportedUntilItIsPlacedThereAgain() {
+        place("other", "b");
         place("q", "b");
         store("b", QUEUE, "q", new Draft());
         SimulatedDisk backup = shards.backUp("b");
@@ -163,10 +269,7 @@ class ClusterRestoreTest extends ShardScenario {
         define("t", "");
         store("b", TOPIC, "t", new Draft());
         SimulatedDisk backup = shards.backUp("b");
-        shards.await(shards.broker("main")
-                .shard
-                .administrator()
-                .submit(admin -> admin.changes().unsubscribe("", "audit", false)));
+        unsubscribe();
         shards.restore("b", backup);
         shards.replace("b", false);
         assertThat(unreachableOn("b")).singleElement().asString().contains("larchmq subscription create");
@@ -175,6 +278,27 @@ class ClusterRestoreTest extends ShardScenario {
 
         assertThat(unreachableOn("b")).isEmpty();
         assertThat(state("b").findSubscription(true, "", "audit").unsettled()).isEqualTo(1);
+    }
+
+    private SimulatedDisk backUpAndUnsubscribe(boolean isPlaced) {
+        subscribeOnMain("t", "");
+        if (isPlaced) place("t", "main", "b");
+        store("main", TOPIC, "t", new Draft());
+        SimulatedDisk backup = shards.backUp("main");
+        unsubscribe();
+        return backup;
+    }
+
+    private void unsubscribe() {
+        shards.await(shards.broker("main")
+                .shard
+                .administrator()
+                .submit(admin -> admin.changes().unsubscribe("", "audit", false)));
+        shards.advance(100);
+    }
+
+    private long backlogOn(String shard) {
+        return state(shard).findSubscription(true, "", "audit").unsettled();
     }
 
     private List<String> unreachableOn(String shard) {

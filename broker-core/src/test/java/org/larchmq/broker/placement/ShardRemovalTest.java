@@ -64,6 +64,7 @@ class ShardRemovalTest extends ShardScenario {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void unreachableDataIsGivenNoCommandThatARunningChangeWouldRefuse(boolean moves) {
+        place("stays", "b");
         place("q", "b");
         store("b", QUEUE, "q", new Draft());
         var backup = shards.backUp("b");

@@ -22,7 +22,7 @@ import org.larchmq.routing.PlacementRule;
 @NullMarked
 public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pending> pending) {
     /** Begins the part of the placement check that lists unreachable data. */
-    public static final String UNREACHABLE_DATA = "No route reaches some messages: ";
+    public static final String UNREACHABLE_DATA = "Some data needs attention: ";
 
     /** A leader change leaves transactions in doubt for less than this. */
     private static final long IN_DOUBT_WARNING_SECONDS = 30;
