@@ -23,6 +23,7 @@ final class MetadataPoller {
     private final ClusterMetadata metadata;
     private String lastProblem = "";
     private int failedPolls;
+    private boolean awaitsRetry;
 
     MetadataPoller(
             Foundation core,
@@ -35,6 +36,10 @@ final class MetadataPoller {
         this.directory = directory;
         this.calls = calls;
         this.metadata = metadata;
+        // a new leader of main refuses some commands until every shard has reported its feature level
+        directory.onChange(() -> {
+            if (directory.leader(ShardInfo.MAIN).isPresent()) retry();
+        });
     }
 
     /** A poll reports the local version as committed, so it waits for that. */
@@ -108,8 +113,18 @@ final class MetadataPoller {
         } else {
             if (result instanceof CallResult.Refused refused) report(refused.reason());
             if (failedPolls++ % RETRIES_PER_CATCH_UP == 0) askPeers(poll);
-            core.cycle().runLater(RETRY_MILLIS, this::poll);
+            awaitsRetry = true;
+            int attempt = failedPolls;
+            core.cycle().runLater(RETRY_MILLIS, () -> {
+                if (attempt == failedPolls) retry();
+            });
         }
+    }
+
+    private void retry() {
+        if (!awaitsRetry) return;
+        awaitsRetry = false;
+        poll();
     }
 
     /** Main may have failed after only some shards had copied its last version, which their clients now use. */
