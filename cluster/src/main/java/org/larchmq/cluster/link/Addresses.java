@@ -21,6 +21,15 @@ public final class Addresses {
         return InetSocketAddress.createUnresolved(host, Integer.parseInt(port));
     }
 
+    public static boolean isValid(String text) {
+        try {
+            parse(text);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
     public static String text(String host, int port) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }

@@ -233,6 +233,11 @@ public final class Links implements Peers {
         resolve(address, to -> connect(address, to));
     }
 
+    /** Like {@link #resolve}, but does nothing after {@link #close}. */
+    public void resolveIfOpen(String address, Consumer<InetSocketAddress> then) {
+        if (!closed) resolve(address, then);
+    }
+
     /** Calls back on the loop, with an unresolved address if the name is unknown. */
     void resolve(String address, Consumer<InetSocketAddress> then) {
         InetSocketAddress named = Addresses.parse(address);

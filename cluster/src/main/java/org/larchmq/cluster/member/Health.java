@@ -29,6 +29,7 @@ final class Health {
     private volatile long freeBytes = -1;
     private volatile boolean isLooking;
     private List<String> otherClusters = List.of();
+    private String sharedAddress = "";
     private boolean drained;
     private boolean saidWrong;
 
@@ -111,6 +112,15 @@ final class Health {
 
     boolean isDrained() {
         return drained;
+    }
+
+    /** Keeps the finding of {@link AddressAliases} for the status. */
+    void sharedAddress(String description) {
+        sharedAddress = description;
+    }
+
+    String sharedAddress() {
+        return sharedAddress;
     }
 
     /** Keeps the findings of the {@link DuplicateClusterDetector} for the status. */

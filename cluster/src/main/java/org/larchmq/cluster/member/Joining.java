@@ -2,9 +2,12 @@ package org.larchmq.cluster.member;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.disk.QuorumFile;
 import org.larchmq.cluster.link.Card;
+import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Refusal;
 import org.larchmq.store.io.Randomness;
 import org.slf4j.Logger;
@@ -18,6 +21,7 @@ final class Joining {
 
     private final ClusterSettings cluster;
     private int looks;
+    private List<Card> reportedMembers = List.of();
     private volatile boolean isShardNameTaken;
 
     Joining(ClusterSettings cluster) {
@@ -99,17 +103,24 @@ final class Joining {
                         : "restore a backup or remove the shard");
     }
 
+    /** Notes the brokers that a member is connected to, which this one may not have reached yet. */
+    void heard(Card host, News news) {
+        if (host.clusterId() != 0) reportedMembers = news.members();
+    }
+
     /**
      * Whether this new broker may join the cluster of another one now. It waits until a host knows the settings in the
      * log, since the host's own may differ. Call it after the host was heard.
      *
-     * @throws CannotJoin when the settings or the clocks differ, or an address is the host's
+     * @throws CannotJoin when the settings or the clocks differ, or the address is taken
      */
-    boolean mayJoin(Card self, Card host, Health health) {
+    boolean mayJoin(Card self, Card host, Health health, Predicate<List<String>> isAddressFree) {
         if (host.clusterId() == 0 || self.clusterId() != 0) return false;
-        // a host of release 0.3 does not refuse this by itself
-        var conflict = self.advertised().conflictWith(List.of(host.advertised()));
-        if (conflict.isPresent()) throw new CannotJoin(conflict.get().refusal());
+        List<String> taken = Stream.concat(Stream.of(host), reportedMembers.stream())
+                .filter(card -> !card.replica().equals(self.replica()))
+                .map(Card::address)
+                .toList();
+        if (!isAddressFree.test(taken)) return false;
         String ofCluster = health.of(host.replica()).settings();
         if (ofCluster.isEmpty()) return false;
         String why = unlike(SharedSettings.parse(ofCluster), self);

@@ -2,6 +2,7 @@ package org.larchmq.cluster.member;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.larchmq.cluster.link.Tunnels;
 import org.larchmq.cluster.naming.NameService;
 import org.larchmq.cluster.naming.ShardTransport;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.cluster.status.Advertised;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaStore;
 import org.larchmq.tls.Tls;
@@ -29,6 +31,8 @@ import org.larchmq.tls.TlsException;
  * ShardReplica}. Methods that read the state are confined to the shard's event loop; starting and stopping is for any thread.
  */
 public final class Member {
+    private static final long LOOKUP_EXPIRY_MILLIS = 10_000;
+
     private final ClusterSettings cluster;
     private final BrokerSettings settings;
     private final Workplace place;
@@ -37,6 +41,7 @@ public final class Member {
     private final Contacts contacts;
     private final Directory directory;
     private final Joining joining;
+    private final AddressAliases aliases;
     private final DuplicateClusterDetector duplicates;
     /** Completes when main has recorded a shard that this start creates; at once on any other start. */
     private final CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -54,6 +59,8 @@ public final class Member {
         this.contacts = new Contacts(cluster, settings, links);
         this.directory = new Directory(place, settings);
         this.joining = new Joining(cluster);
+        this.aliases =
+                new AddressAliases(links::resolveIfOpen, task -> place.loop().executeLater(task, LOOKUP_EXPIRY_MILLIS));
         this.duplicates = new DuplicateClusterDetector(
                 cluster, settings.tls().files(), place.loop(), this::status, front::failed);
     }
@@ -100,8 +107,8 @@ public final class Member {
             if (joining.needsAdmission(directory)) {
                 joinGroup();
                 place.loop()
-                        .execute(() ->
-                                new ShardAdmission(cluster, names, transport, place.loop()).ask(this::createOrJoin));
+                        .execute(() -> new ShardAdmission(cluster, names, aliases, transport, place.loop())
+                                .ask(this::createOrJoin));
             } else {
                 QuorumFile membership = openMembership();
                 joinGroup();
@@ -260,7 +267,22 @@ public final class Member {
             contacts.look(voterAddresses, health, names);
             duplicates.checkOwnAddress();
             health.otherClusters(duplicates.otherClusters());
+            List<Card> connected = Standing.members(replica.card(), links);
+            health.sharedAddress(
+                    aliases.conflictAmong(connected.stream().map(Card::address).toList())
+                            .map(Advertised.Conflict::address)
+                            .orElse(""));
             names.refreshSoon();
+        }
+
+        @Override
+        public boolean isAddressFree(List<String> replicaAddresses) {
+            List<String> taken = new ArrayList<>(replicaAddresses);
+            taken.addAll(names.addressesOfOtherShards());
+            aliases.conflict(address(), taken).ifPresent(conflict -> {
+                throw new CannotJoin(conflict.refusal());
+            });
+            return aliases.lookUp(address(), taken);
         }
 
         @Override

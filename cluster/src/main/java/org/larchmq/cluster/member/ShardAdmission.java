@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -24,13 +25,16 @@ final class ShardAdmission {
 
     private final ClusterSettings cluster;
     private final NameService names;
+    private final AddressAliases aliases;
     private final ShardNetwork network;
     private final ShardLoop loop;
     private int attempts;
 
-    ShardAdmission(ClusterSettings cluster, NameService names, ShardNetwork network, ShardLoop loop) {
+    ShardAdmission(
+            ClusterSettings cluster, NameService names, AddressAliases aliases, ShardNetwork network, ShardLoop loop) {
         this.cluster = cluster;
         this.names = names;
+        this.aliases = aliases;
         this.network = network;
         this.loop = loop;
     }
@@ -53,19 +57,14 @@ final class ShardAdmission {
         names.refreshSoon();
         byte[] request = new MetadataRequest.Check(network.sharedSettings()).encode();
         network.call(ShardInfo.MAIN, ShardNetwork.ANY_STORE, ShardService.METADATA, request, result -> {
-            Optional<Advertised.Conflict> conflict = addressConflict();
+            List<String> taken = names.addressesOfOtherShards();
+            Optional<Advertised.Conflict> conflict = aliases.conflict(address, taken);
             if (conflict.isPresent()) network.rejected(conflict.get().refusal());
+            else if (!aliases.lookUp(address, taken)) retry(isNameTaken);
             else if (result instanceof CallResult.Answered answer) isNameTaken.accept(MetadataRequest.isYes(answer));
             else if (result instanceof CallResult.Refused refused) network.rejected(refused.reason());
             else names.seedRefusal().ifPresentOrElse(network::rejected, () -> retry(isNameTaken));
         });
-    }
-
-    private Optional<Advertised.Conflict> addressConflict() {
-        return Advertised.of(names.self().broker())
-                .conflictWith(names.runningBrokersOfOtherShards().stream()
-                        .map(Advertised::of)
-                        .toList());
     }
 
     private void retry(Consumer<Boolean> isNameTaken) {

@@ -80,6 +80,9 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         /** Dials the replicas that are not connected. Called at each of the {@link Looks}. */
         void connect(List<String> voterAddresses, Health health);
 
+        /** False while names are being resolved. Throws {@link CannotJoin} if another broker has this one's address. */
+        boolean isAddressFree(List<String> replicaAddresses);
+
         /** Whether one {@link #connect} a second is enough. */
         boolean isCalm();
 
@@ -380,7 +383,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
 
     private void join(Card host) {
         try {
-            if (!joining.mayJoin(self, host, health)) return;
+            if (!joining.mayJoin(self, host, health, process::isAddressFree)) return;
         } catch (CannotJoin e) {
             failed(e);
             return;
@@ -405,6 +408,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
 
     @Override
     public void told(Card other, News news) {
+        if (membership == null) joining.heard(other, news);
         inbox.told(other, news, life, self);
         if (life != null && life.isOver()) front(standing());
     }

@@ -69,7 +69,8 @@ final class StatusCollector {
                 standing.members().stream().map(SharedSettings::of).anyMatch(SharedSettings::isFlushAsync),
                 standing.missing(),
                 brokers(),
-                health.otherClusters());
+                health.otherClusters(),
+                health.sharedAddress());
     }
 
     private static ClusterStatus.LogState logState(Replicas replicas) {

@@ -163,14 +163,16 @@ public final class NameService {
         return addresses;
     }
 
-    /** The brokers of other shards that are linked, or connected to a linked one. The metadata may name stopped ones too. */
-    public List<BrokerEndpoints> runningBrokersOfOtherShards() {
+    /** Those of brokers that are linked, or connected to a linked one. The metadata may name stopped ones too. */
+    public List<String> addressesOfOtherShards() {
         return links.stream()
                 .map(ShardLink::peerShards)
                 .filter(known -> !known.isEmpty())
                 .map(known -> known.get(known.size() - 1))
                 .filter(peerShard -> !peerShard.name().equals(shard))
                 .flatMap(peerShard -> peerShard.brokers().stream())
+                .map(BrokerEndpoints::clusterAddress)
+                .filter(Addresses::isValid)
                 .toList();
     }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * @param problem         why there is no leader, for people; otherwise empty
  * @param brokers         the reporting broker first
  * @param otherClusters   the addresses of running brokers that belong to a separate cluster with this name and shard
+ * @param sharedAddress   for people, the names of two brokers that resolve to one address; otherwise empty
  */
 @NullMarked
 public record ClusterStatus(
@@ -36,7 +37,8 @@ public record ClusterStatus(
         boolean asyncFlush,
         String problem,
         List<ReplicaStatus> brokers,
-        List<String> otherClusters) {
+        List<String> otherClusters,
+        String sharedAddress) {
     /** What to do about {@link #otherClusters}. */
     public static final String OTHER_CLUSTER_REMEDY =
             "Keep one cluster. Stop the other brokers, move their data directories aside,"
@@ -77,7 +79,8 @@ public record ClusterStatus(
                 asyncFlush,
                 problem,
                 brokers,
-                List.of());
+                List.of(),
+                "");
     }
 
     /** The end of a log, and the cluster's feature level as recorded in it. */
@@ -102,6 +105,7 @@ public record ClusterStatus(
 
     /** An address that two reachable brokers share. Only new brokers are refused for that, so that a cluster keeps its quorum. */
     public Optional<Advertised.Conflict> addressConflict() {
+        if (!sharedAddress.isEmpty()) return Optional.of(new Advertised.Conflict(sharedAddress));
         List<Advertised> seen = new ArrayList<>();
         for (Advertised advertised : advertised()) {
             Optional<Advertised.Conflict> conflict = advertised.conflictWith(seen);

@@ -49,6 +49,7 @@ public final class StatusCodec {
         if (status.fromLeader()) fields.put("committed", status.committedOffset());
         if (status.asyncFlush()) fields.put("flush", "async");
         if (!status.otherClusters().isEmpty()) fields.put("otherClusters", String.join(",", status.otherClusters()));
+        if (!status.sharedAddress().isEmpty()) fields.put("sharedAddress", status.sharedAddress());
         fields.put("problem", status.problem());
         return fields;
     }
@@ -107,7 +108,8 @@ public final class StatusCodec {
                         .map(Row::new)
                         .map(StatusCodec::broker)
                         .toList(),
-                row.list("otherClusters"));
+                row.list("otherClusters"),
+                row.text("sharedAddress"));
     }
 
     private static ReplicaStatus broker(Row row) {

@@ -65,6 +65,40 @@ class SharedAddressTest {
     }
 
     @Test
+    void anotherNameForATakenAddressIsRefused() throws Exception {
+        TestMember second = members.start(Options.joining(first), advertising("localhost", ""));
+        TestMembers.settled(List.of(first, second));
+
+        for (String alias : List.of("localhost:" + first.port(), "127.0.0.1:" + second.port())) {
+            Extras copy = advertising(alias, "");
+            try (TestMember joiner = members.begin(Options.joining(first), copy)) {
+                assertRefused(joiner, "cluster.advertise", alias);
+            }
+            try (TestMember shard = members.beginShard("b", Options.joining(first), copy)) {
+                assertRefused(shard, "cluster.advertise", alias);
+            }
+        }
+    }
+
+    @Test
+    void membersWithTwoNamesForOneAddressAreReportedUntilThatIsCorrected() {
+        TestMember second = members.start(Options.joining(first), Extras.NONE);
+        TestMembers.settled(List.of(first, second));
+        second.close();
+
+        TestMember copy = members.start(second.options, advertising("localhost:" + first.port(), ""));
+        TestMember.await("the report", () -> reportsConflict(first));
+
+        copy.close();
+        TestMembers.settled(List.of(first, members.start(second.options, Extras.NONE)));
+        TestMember.await("the report ends", () -> !reportsConflict(first));
+    }
+
+    private static boolean reportsConflict(TestMember member) {
+        return StatusCodec.decode(member.answer("status")).addressConflict().isPresent();
+    }
+
+    @Test
     void aJoinerAndANewShardMayShareTheClientAddressOfAnotherBroker() {
         Extras balanced = advertising("", first.card().clientAddress());
 

@@ -249,6 +249,11 @@ final class SimulatedMember implements ShardReplica.Environment, Front {
     }
 
     @Override
+    public boolean isAddressFree(List<String> replicaAddresses) {
+        return true;
+    }
+
+    @Override
     public boolean isCalm() {
         return true;
     }
