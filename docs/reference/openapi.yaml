@@ -6316,6 +6316,8 @@ components:
       - limits
       - keptBy
       properties:
+        note:
+          type: string
         process:
           type: integer
           format: int64

@@ -5,6 +5,7 @@ import static org.larchmq.server.operation.Operation.reading;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.larchmq.broker.BrokerStatus;
 import org.larchmq.broker.access.ConsoleRole;
@@ -35,8 +36,13 @@ public final class BrokerOperations {
             "A backup lacks older deduplication IDs or outcomes of messages, because the log had no room for them."
                     + " Remedy: free disk space, and back up again when 'larchmq status' no longer shows this";
 
+    private static final String RELAYED_STATUS =
+            "This broker is a follower: the process and figures here are the leader's."
+                    + " 'larchmq check' shows this broker's own disk";
+
     /** How much of its limits a broker uses, and who keeps its log. */
     public record Status(
+            Optional<String> note,
             long process,
             String listening,
             Instant started,
@@ -95,12 +101,21 @@ public final class BrokerOperations {
                         }));
     }
 
+    /** Says whose status a follower returns. The follower adds the note, because its leader may run an older release. */
+    static Object markRelayed(Operation operation, Object result) {
+        if (operation.result() != Status.class) return result;
+        Map<String, Object> marked = Json.of("note", RELAYED_STATUS);
+        marked.putAll(Json.object(result));
+        return marked;
+    }
+
     private static Status status(Call call) {
         Node node = call.services().node();
         BrokerStatus status = node.status();
         SpaceUsage space = node.ask(shard -> shard.space().usage());
         String host = node.settings().plainHost();
         return new Status(
+                Optional.empty(),
                 ProcessHandle.current().pid(),
                 "tcp://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + status.port(),
                 node.started(),

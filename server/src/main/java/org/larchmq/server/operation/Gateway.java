@@ -75,7 +75,7 @@ public final class Gateway {
     /** Records a call that the leader has not answered: it may have carried the call out, and died before its own audit. */
     private static Optional<Object> relay(Call call) {
         try {
-            return LeaderCalls.send(call);
+            return LeaderCalls.send(call).map(result -> BrokerOperations.markRelayed(call.operation(), result));
         } catch (AdminException e) {
             if (e.error() == AdminError.NO_ANSWER && call.operation().effect() != Operation.Effect.READS)
                 call.audit(AuditEvent.Result.FAILED, 0, Json.word(e.error()));

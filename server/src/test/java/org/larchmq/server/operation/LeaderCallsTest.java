@@ -48,6 +48,15 @@ class LeaderCallsTest {
         if (leader != null) leader.close();
     }
 
+    @Test
+    void aFollowerSaysThatItsStatusIsThatOfTheLeader() throws Exception {
+        assertThat(leader.call("status")).doesNotContainKey("note");
+        Map<String, Object> status = follower.call("status");
+        assertThat(status.keySet()).first().isEqualTo("note");
+        assertThat(status.get("note")).asString().contains("is a follower", "larchmq check");
+        assertThat(status).containsEntry("listening", leader.call("status").get("listening"));
+    }
+
     /** A leader that dies may have committed the change, and has not written its own line. */
     @Test
     void aFollowerAuditsAChangeWhoseLeaderHasNotAnswered() throws Exception {
