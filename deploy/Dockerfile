@@ -1,8 +1,6 @@
 # The distribution as an image. In a freshly unpacked archive, or in server/target/larchmq of a built checkout:
 #   docker build -f deploy/Dockerfile -t larchmq:0.4.0 .
 FROM eclipse-temurin:17-jre
-# The chart's rollout Job needs curl.
-RUN command -v curl || { apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*; }
 COPY . /opt/larchmq
 COPY deploy/container.yaml /opt/larchmq/conf/larchmq.yaml
 ENV PATH="/opt/larchmq/bin:$PATH"

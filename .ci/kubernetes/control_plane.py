@@ -59,7 +59,8 @@ class ControlPlane:
                    f"--service-account-signing-key-file={key}")
         wait_for("the API server", lambda: self.exists("/api/v1/namespaces/default"))
         self.start("kube-controller-manager", f"--kubeconfig={kubeconfig}", "--secure-port=0", "--leader-elect=false",
-                   "--controllers=statefulset,job,disruption,serviceaccount,garbagecollector,ttl-after-finished")
+                   "--use-service-account-credentials",
+                   "--controllers=statefulset,disruption,serviceaccount,garbagecollector,clusterrole-aggregation")
         wait_for("the controllers", lambda: self.exists("/api/v1/namespaces/default/serviceaccounts/default"))
 
     def start(self, *command: str) -> None:
@@ -68,9 +69,11 @@ class ControlPlane:
         self.cleanup.callback(process.wait)
         self.cleanup.callback(process.kill)
 
-    def call(self, method: str, path: str, body: dict | None = None) -> dict:
+    def call(self, method: str, path: str, body: dict | None = None, user: str = "") -> dict:
         headers = {"Authorization": f"Bearer {self.token}",
                    "Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json"}
+        if user:
+            headers["Impersonate-User"] = user
         request = urllib.request.Request(self.url + path, body and json.dumps(body).encode(), headers, method=method)
         with self.opener.open(request, timeout=TIMEOUT_SECONDS) as reply:
             return json.load(reply)

@@ -16,16 +16,6 @@ spec:
       app.kubernetes.io/instance: larchmq
 
 ---
-# Source: larchmq/templates/rollout.yaml
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: larchmq-rollout
-  namespace: default
-  labels:
-    app.kubernetes.io/name: larchmq
-    app.kubernetes.io/instance: larchmq
----
 # Source: larchmq/templates/bootstrap.yaml
 # Kept apart from the pods, so that a change restarts none of them.
 apiVersion: v1
@@ -40,35 +30,6 @@ data:
   BOOTSTRAP: "false"
   MAINTENANCE: ""
 
----
-# Source: larchmq/templates/rollout.yaml
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  name: larchmq-rollout
-  namespace: default
-  labels:
-    app.kubernetes.io/name: larchmq
-    app.kubernetes.io/instance: larchmq
-rules:
-  - {apiGroups: [apps], resources: [statefulsets], verbs: [get], resourceNames: ["larchmq"]}
-  - {apiGroups: [""], resources: [pods], verbs: [get, delete], resourceNames: ["larchmq-0","larchmq-1","larchmq-2"]}
-  - {apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: ["larchmq-0","larchmq-1","larchmq-2"]}
----
-# Source: larchmq/templates/rollout.yaml
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  name: larchmq-rollout
-  namespace: default
-  labels:
-    app.kubernetes.io/name: larchmq
-    app.kubernetes.io/instance: larchmq
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: larchmq-rollout}
-subjects:
-  - kind: ServiceAccount
-    name: larchmq-rollout
-    namespace: default
 ---
 # Source: larchmq/templates/services.yaml
 # Gives each broker its name, also before it is ready: it becomes ready only with the others.
@@ -122,11 +83,8 @@ metadata:
 spec:
   serviceName: larchmq-brokers
   replicas: 3
-  # No broker is ready without a majority, so all start together.
+  # No broker is ready without a majority, so all start together. The rollout guard makes updates wait for unready pods.
   podManagementPolicy: Parallel
-  # With Parallel, a rolling update deletes a healthy pod while another one is down, so the rollout Job replaces the pods.
-  # The null removes the default that Kubernetes has added to an existing StatefulSet.
-  updateStrategy: {type: OnDelete, rollingUpdate: null}
   # An update waits until name caches have a pod's new address: that pod may lead as soon as the next one stops.
   minReadySeconds: 30
   selector:
@@ -208,7 +166,7 @@ spec:
             - {name: links, containerPort: 5682}
             - {name: clients, containerPort: 5683}
             - {name: jgroups, containerPort: 5684}
-          # Ready means in sync and voting, so that an eviction does not take the next broker too early.
+          # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
           # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:
             httpGet: {path: /health/voting, port: admin, scheme: HTTPS}
@@ -247,144 +205,139 @@ spec:
         resources:
           requests:
             storage: 20Gi
+
 ---
-# Source: larchmq/templates/rollout.yaml
-apiVersion: batch/v1
-kind: Job
+# Source: larchmq/templates/rollout-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
 metadata:
-  name: larchmq-rollout
-  namespace: default
+  name: larchmq.default.rollout-pod
   labels:
     app.kubernetes.io/name: larchmq
     app.kubernetes.io/instance: larchmq
+    app.kubernetes.io/managed-by: Helm
+    larchmq/namespace: "default"
   annotations:
-    helm.sh/hook: post-upgrade,post-rollback
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/resource-policy: keep
+    meta.helm.sh/release-name: "larchmq"
+    meta.helm.sh/release-namespace: "default"
 spec:
-  # Without Helm, the next `kubectl apply` runs the Job only if it is gone.
-  ttlSecondsAfterFinished: 60
-  template:
-    # It must not have the brokers' labels, which the services and disruption budgets select.
-    metadata:
-      labels: {"app.kubernetes.io/name":"larchmq-rollout"}
-      annotations: {}
-    spec:
-      restartPolicy: Never
-      serviceAccountName: larchmq-rollout
-      enableServiceLinks: false
-      imagePullSecrets: []
-      nodeSelector: {}
-      tolerations: []
-      securityContext:
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        runAsGroup: 10001
-        runAsNonRoot: true
-        runAsUser: 10001
-        seccompProfile:
-          type: RuntimeDefault
-      containers:
-        - name: rollout
-          image: "larchmq:0.4.0"
-          resources:
-            limits:
-              memory: 64Mi
-            requests:
-              cpu: 50m
-              memory: 64Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop:
-              - ALL
-            readOnlyRootFilesystem: true
-          args: ["larchmq"]
-          command:
-            - bash
-            - -c
-            - |
-              # Replaces the outdated pods of the StatefulSets named in the arguments, each only while all other pods of its set are ready.
-              # The image has no JSON parser, so fields are found by their indentation in the API server's pretty output.
-              set -euo pipefail
-              account=/var/run/secrets/kubernetes.io/serviceaccount
-              namespace=$(<"$account/namespace")
-              host=$KUBERNETES_SERVICE_HOST
-              [[ $host != *:* ]] || host="[$host]"
-              pods=api/v1/namespaces/$namespace/pods
-              declare -A last_report was_outdated
-              # call EXPECTED_STATUS_PATTERN PATH [CURL_OPTION...] sets $status and $reply. After a failure, the Job starts this script again.
-              call() {
-                reply=$(echo "Authorization: Bearer $(<"$account/token")" |
-                  curl -gsS --noproxy '*' --max-time 30 --cacert "$account/ca.crt" -H @- -H 'Content-Type: application/json' \
-                    -w '\n%{http_code}' "${@:3}" "https://$host:$KUBERNETES_SERVICE_PORT/$2?pretty=true")
-                status=${reply##*$'\n'}
-                [[ $status =~ $1 ]] || { echo "The request for $2 failed: $reply" >&2; exit 1; }
-              }
-              # field SECTION NAME prints a scalar of the reply, or 0 if it is absent.
-              field() {
-                local value
-                value=$(echo "$reply" | sed -n "/^  \"$1\": {/,/^  }/ s/^    \"$2\": \"\{0,1\}\([^\",]*\).*/\1/p")
-                echo "${value:-0}"
-              }
-              pod_is_ready() {
-                [[ $(field metadata deletionTimestamp) == 0 && $(echo "$reply" | sed -n '/^        "type": "Ready"/,/}/p') == *'"status": "True"'* ]]
-              }
-              report() {
-                [[ ${last_report[$set]:-} == "$*" ]] || echo "$set: $*"
-                last_report[$set]=$*
-              }
-              # Takes one step for $set, and adds it to $pending unless it is finished.
-              advance() {
-                call 200 "apis/apps/v1/namespaces/$namespace/statefulsets/$set"
-                if (($(field status observedGeneration) < $(field metadata generation))); then
-                  pending+=("$set")
-                  report "waiting for the StatefulSet controller"
-                  return
-                fi
-                local revision replicas available ordinal pod outdated=() unready=()
-                local -A versions=() # of the outdated pods that are not terminating
-                revision=$(field status updateRevision) replicas=$(field spec replicas) available=$(field status availableReplicas)
-                [[ $revision == "$set"-* ]] || { echo "Cannot find the revision of $set in: $reply" >&2; exit 1; }
-                for ((ordinal = replicas - 1; ordinal >= 0; ordinal--)); do
-                  pod=$set-$ordinal
-                  call '200|404' "$pods/$pod"
-                  pod_is_ready || unready+=("$pod")
-                  [[ $status == 200 && $reply != *"\"controller-revision-hash\": \"$revision\""* ]] || continue
-                  outdated+=("$pod")
-                  was_outdated[$set]=yes
-                  [[ $(field metadata deletionTimestamp) != 0 ]] || versions[$pod]=$(field metadata resourceVersion)
-                done
-                # An upgrade that changes no pod does not wait: it may be the one that prepares a repair.
-                if [[ -z ${was_outdated[$set]:-} ]] || ((${#outdated[@]} + ${#unready[@]} == 0)); then
-                  report "all pods are up to date"
-                  return
-                fi
-                pending+=("$set")
-                pod=${unready[0]:-${outdated[0]}}
-                local unchanged="{\"preconditions\": {\"resourceVersion\": \"${versions[$pod]:-}\"}}"
-                if ((${#unready[@]} > 1)); then
-                  report "not ready: ${unready[*]}. Repair them; if they need this update, run: kubectl -n $namespace delete pod ${unready[*]}"
-                elif [[ -z ${versions[$pod]:-} ]]; then
-                  report "not ready: $pod. If that lasts, repair it or roll back."
-                elif ((available < replicas - ${#unready[@]})); then
-                  report "waiting until the pods have been ready for minReadySeconds"
-                elif ((${#unready[@]} == 1)); then
-                  # A disruption budget would never release the unready pod of a single-replica shard.
-                  report "replacing the unready pod $pod"
-                  call '20.|404|409' "$pods/$pod" -X DELETE -d "$unchanged"
-                else
-                  # Unlike a deletion, an eviction cannot coincide with that of a node drain.
-                  report "replacing $pod as soon as the disruption budget allows it"
-                  call '20.|404|409|429' "$pods/$pod/eviction" \
-                    -d "{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$pod\"}, \"deleteOptions\": $unchanged}"
-                fi
-              }
-              trap 'exit 143' TERM
-              while (($#)); do
-                pending=()
-                for set in "$@"; do advance; done
-                set -- "${pending[@]}"
-                (($# == 0)) || sleep 2
-              done
-            - rollout
-
+  paramKind: {apiVersion: v1, kind: Pod}
+  matchConstraints:
+    matchPolicy: Equivalent
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE], scope: Namespaced}
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: "default"}
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/name: larchmq
+        app.kubernetes.io/instance: larchmq
+  matchConditions:
+    - name: by-the-controller
+      expression: >-
+        request.userInfo.username in ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
+    - name: of-a-ready-pod
+      expression: >-
+        has(oldObject.metadata.ownerReferences) && has(oldObject.status.conditions) &&
+        oldObject.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+  validations:
+    - reason: Forbidden
+      expression: >-
+        params.metadata.name == oldObject.metadata.name || !has(params.metadata.ownerReferences) ||
+        params.metadata.ownerReferences[0].uid != oldObject.metadata.ownerReferences[0].uid ||
+        (!has(params.metadata.deletionTimestamp) && has(params.status.conditions) &&
+        params.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True'))
+      message: >-
+        another pod of this shard is not ready, so the rollout waits. Remedy: repair that pod, or delete it with
+        'kubectl delete pod' to apply the change to it first
+---
+# Source: larchmq/templates/rollout-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: larchmq.default.rollout-poddisruptionbudget
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+    app.kubernetes.io/managed-by: Helm
+    larchmq/namespace: "default"
+  annotations:
+    helm.sh/resource-policy: keep
+    meta.helm.sh/release-name: "larchmq"
+    meta.helm.sh/release-namespace: "default"
+spec:
+  paramKind: {apiVersion: policy/v1, kind: PodDisruptionBudget}
+  matchConstraints:
+    matchPolicy: Equivalent
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE], scope: Namespaced}
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: "default"}
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/name: larchmq
+        app.kubernetes.io/instance: larchmq
+  matchConditions:
+    - name: by-the-controller
+      expression: >-
+        request.userInfo.username in ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
+    - name: of-a-ready-pod
+      expression: >-
+        has(oldObject.metadata.ownerReferences) && has(oldObject.status.conditions) &&
+        oldObject.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+  validations:
+    - reason: Forbidden
+      expression: >-
+        params.metadata.name != oldObject.metadata.ownerReferences[0].name || params.status.currentHealthy >= params.status.expectedPods
+      message: >-
+        another pod of this shard is not ready, so the rollout waits. Remedy: repair that pod, or delete it with
+        'kubectl delete pod' to apply the change to it first
+---
+# Source: larchmq/templates/rollout-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: larchmq.default.rollout-pod
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+    app.kubernetes.io/managed-by: Helm
+    larchmq/namespace: "default"
+  annotations:
+    helm.sh/resource-policy: keep
+    meta.helm.sh/release-name: "larchmq"
+    meta.helm.sh/release-namespace: "default"
+spec:
+  policyName: larchmq.default.rollout-pod
+  validationActions: [Deny]
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector:
+      matchLabels:
+        app.kubernetes.io/name: larchmq
+        app.kubernetes.io/instance: larchmq
+---
+# Source: larchmq/templates/rollout-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: larchmq.default.rollout-poddisruptionbudget
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+    app.kubernetes.io/managed-by: Helm
+    larchmq/namespace: "default"
+  annotations:
+    helm.sh/resource-policy: keep
+    meta.helm.sh/release-name: "larchmq"
+    meta.helm.sh/release-namespace: "default"
+spec:
+  policyName: larchmq.default.rollout-poddisruptionbudget
+  validationActions: [Deny]
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector:
+      matchLabels:
+        app.kubernetes.io/name: larchmq
+        app.kubernetes.io/instance: larchmq

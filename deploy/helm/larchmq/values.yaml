@@ -54,18 +54,10 @@ settings: {}
 # A pod reads this only when it starts: delete it after a change.
 maintenance: []
 
-# The Job that replaces the pods after an upgrade or rollback, each only while the others of its shard are ready.
-rollout:
-  # false leaves updates to Kubernetes, which can take the majority away while a pod is unready.
-  guarded: true
-  # An image with bash, sed and curl. Empty for the brokers' image.
-  image: ""
-  # For example, to match a network policy, or to keep out a sidecar that would never let the Job finish.
-  podLabels: {}
-  podAnnotations: {}
-  resources:
-    requests: {cpu: 50m, memory: 64Mi}
-    limits: {memory: 64Mi}
+# Admission policies that pause a rolling update while a pod of the shard is unready. They need Kubernetes 1.30.
+rolloutGuard:
+  # Set it to false if you may not manage cluster-scoped objects, and have an administrator install them. It removes none.
+  create: true
 
 # For the Prometheus Operator.
 serviceMonitor:

@@ -18,13 +18,8 @@ metadata:
 spec:
   serviceName: {{ include "larchmq.name" . }}-brokers
   replicas: {{ .Values.replicas }}
-  # No broker is ready without a majority, so all start together.
+  # No broker is ready without a majority, so all start together. The rollout guard makes updates wait for unready pods.
   podManagementPolicy: Parallel
-  {{- if include "larchmq.isGuarded" . }}
-  # With Parallel, a rolling update deletes a healthy pod while another one is down, so the rollout Job replaces the pods.
-  # The null removes the default that Kubernetes has added to an existing StatefulSet.
-  updateStrategy: {type: OnDelete, rollingUpdate: null}
-  {{- end }}
   # An update waits until name caches have a pod's new address: that pod may lead as soon as the next one stops.
   minReadySeconds: 30
   selector:
@@ -124,7 +119,7 @@ spec:
             - {name: rocketmq, containerPort: 9877}
             - {name: rocketmq-grpc, containerPort: 8082}
             {{- end }}
-          # Ready means in sync and voting, so that an eviction does not take the next broker too early.
+          # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
           # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:
             httpGet: {path: /health/voting, port: admin, scheme: HTTPS}
