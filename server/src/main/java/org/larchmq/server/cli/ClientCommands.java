@@ -52,7 +52,9 @@ final class ClientCommands {
                 Context.INITIAL_CONTEXT_FACTORY,
                 "org.larchmq.jms.LarchInitialContextFactory",
                 Context.PROVIDER_URL,
-                url));
+                url,
+                "connectionFactoryNames",
+                "ConnectionFactory"));
         options.forEach((name, value) -> environment.put("connection.ConnectionFactory." + name, value));
         return (ConnectionFactory) new InitialContext(environment).lookup("ConnectionFactory");
     }
