@@ -54,7 +54,7 @@ class ClientInputTest {
             assertThat(later.getJMSDeliveryTime()).isEqualTo(due);
             assertThat(context.createConsumer(queue).receiveBody(String.class, WAIT_MILLIS))
                     .isEqualTo("now");
-            assertThatThrownBy(() -> later.setLongProperty("AMQ_SCHEDULED_DELAY", 5000))
+            assertThatThrownBy(() -> later.setIntProperty("AMQ_SCHEDULED_REPEAT", 5))
                     .hasMessageContaining("setDeliveryDelay");
         }
     }

@@ -83,6 +83,25 @@ class MessageRulesTest {
     }
 
     @ForEveryEntrance
+    void classicsDelayAppliesOnceAndIsNotDelivered(Entrance entrance) throws Exception {
+        assertThatThrownBy(() -> send(entrance, Map.of("AMQ_SCHEDULED_DELAY", "-1")))
+                .hasStackTraceContaining("AMQ_SCHEDULED_DELAY is '-1'");
+        long before = System.currentTimeMillis();
+        send(entrance, Map.of("AMQ_SCHEDULED_DELAY", "" + DAY, "_AMQ_LVQ_NAME", "tea"));
+        // the Java client estimates the broker's clock
+        assertThat(scheduled().get(0).due().toEpochMilli() - DAY)
+                .isBetween(before - MINUTE, System.currentTimeMillis() + MINUTE);
+
+        schedule().move(scheduled().get(0).messageId(), Instant.now());
+        try (JMSConsumer consumer = context.createConsumer(queue)) {
+            var received = receive(consumer);
+            assertThat(received.propertyExists("AMQ_SCHEDULED_DELAY")).isFalse();
+            context.createProducer().send(queue, received);
+            assertThat(receive(consumer).getStringProperty("_AMQ_LVQ_NAME")).isEqualTo("tea");
+        }
+    }
+
+    @ForEveryEntrance
     void aScheduleThatCannotBeKeptIsRefused(Entrance entrance) throws Exception {
         assertThatThrownBy(() -> send(entrance, Map.of("AMQ_SCHEDULED_CRON", "0 * * * *")))
                 .hasStackTraceContaining("AMQ_SCHEDULED_CRON is not supported");

@@ -30,6 +30,11 @@ public final class ExtensionRules {
 
     /** The Artemis name of {@link #DELIVER_AT}. */
     public static final String ARTEMIS_DELIVER_AT = "_AMQ_SCHED_DELIVERY";
+    /**
+     * ActiveMQ Classic's delay in milliseconds. As in Classic, it postpones the expiration too, and the consumer does not get the
+     * property, so that a forwarded message is not delayed again.
+     */
+    public static final String CLASSIC_DELAY = "AMQ_SCHEDULED_DELAY";
 
     private static final int MAX_BYTES = 256;
     private static final int MAX_KEYS = 16;
@@ -44,7 +49,8 @@ public final class ExtensionRules {
             case TAG -> checkText(name, value);
             case KEYS -> checkKeys(value);
             case DELIVER_AT, ARTEMIS_DELIVER_AT -> deliverAtMillis(name, value);
-            case "AMQ_SCHEDULED_DELAY", "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> checkNotScheduled(name, value);
+            case CLASSIC_DELAY -> delayMillis(value);
+            case "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> checkNotScheduled(name, value);
             case DeduplicationId.PROPERTY -> checkId(name, value.toString());
             case MESSAGE, SESSION ->
                 throw ProtocolException.malformed("property " + name + " is reserved and cannot be set");
@@ -73,7 +79,22 @@ public final class ExtensionRules {
         return Math.max(1, Math.max(own, alias));
     }
 
-    /** Ignoring the scheduler properties of ActiveMQ Classic would deliver the message early. */
+    /** Returns a value of {@link #CLASSIC_DELAY}; 0 if it is missing or empty. */
+    public static long delayMillis(@Nullable Object value) {
+        if (value == null || value.equals("")) return 0;
+        // some languages and JSON have only floating-point numbers
+        if (value instanceof Number number && number.doubleValue() >= 0) return number.longValue();
+        if (value instanceof String text && text.matches("[0-9]+")) return saturated(text);
+        throw ProtocolException.malformed(CLASSIC_DELAY + " is '" + Trail.cut(value.toString(), MAX_BYTES)
+                + "'; write a number of milliseconds, 0 or more");
+    }
+
+    /** Adds a delay to a time or duration, up to the end of time. 0 stands for "never", and stays 0. */
+    public static long postponed(long millis, long delayMillis) {
+        return millis <= 0 ? millis : millis + Math.min(delayMillis, Long.MAX_VALUE - millis);
+    }
+
+    /** Ignoring these scheduler properties of ActiveMQ Classic would deliver the message early, or too few times. */
     private static void checkNotScheduled(String name, Object value) {
         if (value.toString().matches("0?")) return;
         throw ProtocolException.malformed(name + " is not supported; use setDeliveryDelay or " + DELIVER_AT);

@@ -30,6 +30,7 @@ import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.Handling;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.message.ArtemisSelectors;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageParts;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.ArtemisSelectors;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;

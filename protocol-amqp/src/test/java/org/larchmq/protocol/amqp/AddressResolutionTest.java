@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.message.ArtemisSelectors;
 
 /** What an address means beside the Java client's destinations. The scenarios in .ci/amqp compare the rest with Artemis. */
 class AddressResolutionTest extends FrameClient {

@@ -3,17 +3,21 @@ package org.larchmq.protocol.message;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ExtensionRules;
+import org.larchmq.message.ForeignProperties;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Values;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Collects and validates the headers and properties of one message. Invalid values throw a {@link ProtocolException}. */
 @NullMarked
@@ -22,6 +26,10 @@ public final class MessageBuilder {
     public static final int MAX_HEAD_BYTES = 512 << 10;
 
     public static final int DEFAULT_PRIORITY = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MessageBuilder.class);
+    private static final ForeignProperties FOREIGN = new ForeignProperties((name, remedy) -> LOG.warn(
+            "LMQ238 A message has '{}', which does not have the effect that it has in ActiveMQ; {}", name, remedy));
 
     private static final int MAX_PROPERTIES = 0xFFFF;
     /** The encoded length of a name must fit two bytes. */
@@ -43,6 +51,27 @@ public final class MessageBuilder {
     private @Nullable String type;
     private int opaqueProtocol;
     private byte @Nullable [] opaque;
+    private long delayMillis;
+    private final LongSupplier clockMillis;
+
+    public MessageBuilder() {
+        this(System::currentTimeMillis);
+    }
+
+    /** @param clockMillis the time from which {@link ExtensionRules#CLASSIC_DELAY} counts */
+    public MessageBuilder(LongSupplier clockMillis) {
+        this.clockMillis = clockMillis;
+    }
+
+    /** Logs once if a property or annotation is among the {@link ForeignProperties}. */
+    public static void warnIfForeign(String name, @Nullable Object value) {
+        FOREIGN.check(name, value);
+    }
+
+    /** Whether {@link ExtensionRules#CLASSIC_DELAY} has been applied instead of stored. */
+    public boolean hasClassicDelay() {
+        return delayMillis > 0;
+    }
 
     /** @param value one of the {@code BODY_} constants of {@link MessageLayout}; bytes by default */
     public MessageBuilder bodyType(int value) {
@@ -132,6 +161,11 @@ public final class MessageBuilder {
     /** @param value null, a String, a Boolean, or a boxed number */
     public MessageBuilder property(String name, @Nullable Object value) {
         ExtensionRules.check(name, value);
+        warnIfForeign(name, value);
+        if (name.equals(ExtensionRules.CLASSIC_DELAY) && ExtensionRules.delayMillis(value) > 0) {
+            delayMillis = ExtensionRules.delayMillis(value);
+            return deliveryTime(ExtensionRules.postponed(delayMillis, clockMillis.getAsLong()));
+        }
         copiedProperty(name, value);
         if (!ExtensionRules.schedules(name)) return this;
         return deliveryTime(ExtensionRules.requestedDeliveryMillis(
@@ -167,7 +201,9 @@ public final class MessageBuilder {
                 .putByte(bodyType)
                 .putByte(flags)
                 .putByte(priority);
-        out.putLong(timestampMillis).putLong(expirationMillis).putLong(deliveryTimeMillis);
+        out.putLong(timestampMillis)
+                .putLong(ExtensionRules.postponed(expirationMillis, delayMillis))
+                .putLong(deliveryTimeMillis);
         out.putLong(producerId).putLong(sequence);
         out.putInt(properties.get(MessageLayout.TAG_PROPERTY) instanceof String tag ? MessageLayout.tagHash(tag) : 0);
         out.putInt(0).putInt(0).putInt(bodyBytes);

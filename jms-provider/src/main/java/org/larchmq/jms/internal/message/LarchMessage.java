@@ -11,6 +11,7 @@ import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
 
@@ -227,7 +228,14 @@ public class LarchMessage extends MessageHeaders {
     }
 
     private static boolean isSent(String name, MessageProperties all) {
-        return !Delivery.describes(name) && !all.isInherited(name);
+        if (Delivery.describes(name) || all.isInherited(name)) return false;
+        return !name.equals(ExtensionRules.CLASSIC_DELAY) || ExtensionRules.delayMillis(all.get(name)) == 0;
+    }
+
+    /** See {@link ExtensionRules#CLASSIC_DELAY}; 0 for none. */
+    public final long classicDelayMillis() {
+        if (properties == null) return 0; // none was set, and a received one is not sent again
+        return ExtensionRules.delayMillis(sentProperty(ExtensionRules.CLASSIC_DELAY));
     }
 
     /** Returns a property as it is sent; null if it is missing or inherited from a received message. */

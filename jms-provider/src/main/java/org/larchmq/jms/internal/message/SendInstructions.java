@@ -33,6 +33,7 @@ final class SendInstructions {
                     DeduplicationId.ARTEMIS_PROPERTY,
                     ExtensionRules.DELIVER_AT,
                     ExtensionRules.ARTEMIS_DELIVER_AT,
+                    ExtensionRules.CLASSIC_DELAY,
                     ExtensionRules.OUTBOX -> true;
             default -> false;
         };

@@ -4,6 +4,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.message.ExtensionRules;
 
 /**
  * How a producer sends a message.
@@ -50,6 +51,18 @@ public record SendOptions(
         long untilThen = Math.max(1, instantMillis - nowMillis);
         if (untilThen <= delayMillis) return this;
         return new SendOptions(deliveryMode, priority, ttlMillis, untilThen, messageId, timestamp);
+    }
+
+    /** These options with at least the given delay, which does not count against the time to live. */
+    public SendOptions postponedBy(long millis) {
+        if (millis == 0) return this;
+        return new SendOptions(
+                deliveryMode,
+                priority,
+                ExtensionRules.postponed(ttlMillis, millis),
+                Math.max(delayMillis, millis),
+                messageId,
+                timestamp);
     }
 
     /** These options with other values for one send. @throws JMSException when a value is not allowed */

@@ -76,7 +76,7 @@ final class SendEncoder {
             throws JMSException {
         Transport on = binding.transport();
         long now = on.time().currentTimeMillis();
-        SendOptions options = how.notBefore(message.deliverAtMillis(), now);
+        SendOptions options = how.postponedBy(message.classicDelayMillis()).notBefore(message.deliverAtMillis(), now);
         SendHeaders headers =
                 new SendHeaders(destination.destination(), producer.id(), ++sequence, options, now, mayBeResent);
         MessageEncoder.encode(message, headers, scratch);

@@ -5,10 +5,13 @@ import jakarta.jms.JMSException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.ArtemisSelectors;
 import org.larchmq.message.NameSyntax;
 import org.larchmq.message.ProtocolException;
 import org.slf4j.Logger;
@@ -21,6 +24,8 @@ final class DestinationNames {
     private static final int MAX_REMEMBERED = 1_000;
     /** For all connections, because some applications open one for each message. */
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
+    private static final AtomicBoolean HAS_WARNED_OF_SELECTOR = new AtomicBoolean();
 
     private final NameSyntax syntax;
     /** A producer without a destination asks for each message. */
@@ -45,13 +50,15 @@ final class DestinationNames {
         return target;
     }
 
-    LarchDestination browsed(Destination queue) throws JMSException {
+    LarchDestination browsed(Destination queue, @Nullable String selector) throws JMSException {
+        checkSelector(selector);
         LarchDestination named = ConsumerRequest.own(queue);
         return isLiteral(named, false) ? named : destinationOf(source(named, true, false));
     }
 
     /** Returns what to ask the broker for. A subscription queue's name takes the place of a shared subscription's. */
     ConsumerRequest resolve(ConsumerRequest asked) throws JMSException {
+        checkSelector(asked.selector());
         LarchDestination named = asked.from();
         if (isLiteral(named, named.kind().isTopic())) return asked;
         ActiveMqName meant = source(named, false, asked.noLocal());
@@ -64,6 +71,16 @@ final class DestinationNames {
                             + " unshared one; use createConsumer");
         return new ConsumerRequest(
                 destinationOf(meant), asked.selector(), false, ConsumerRequest.Kind.AS_QUEUE, meant.subscription());
+    }
+
+    /** Only warns, because a translated selector would replace an existing durable subscription. */
+    private static void checkSelector(@Nullable String selector) {
+        if (selector != null
+                && ArtemisSelectors.hasArtemisIdentifier(selector)
+                && !HAS_WARNED_OF_SELECTOR.getAndSet(true))
+            LOG.warn(
+                    "LMQ659 A selector has one of Artemis's identifiers, such as AMQPriority, which are ordinary properties here;"
+                            + " use the JMS header, such as JMSPriority");
     }
 
     private static ActiveMqName source(LarchDestination named, boolean isBrowser, boolean noLocal) throws JMSException {

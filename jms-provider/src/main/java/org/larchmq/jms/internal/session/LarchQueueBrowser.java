@@ -51,7 +51,7 @@ final class LarchQueueBrowser implements QueueBrowser {
 
     private List<Partition> open() throws JMSException {
         ConnectionCore connection = session.connection();
-        LarchDestination own = connection.names().browsed(queue);
+        LarchDestination own = connection.names().browsed(queue, selector);
         return connection.shards().retryingStale(connection.options().requestTimeoutMillis(), () -> {
             openedWith = connection.shards().routes();
             List<String> shards = new ArrayList<>(openedWith.readers(own.kind(), own.name()));

@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.OptionalHeaders;
@@ -20,7 +23,7 @@ import org.larchmq.protocol.message.MessageBuilder;
 final class InboundHeaders {
     private static final ByteBuffer ABSENT = ByteBuffer.allocate(0);
 
-    private final MessageBuilder builder = new MessageBuilder().persistent(false);
+    private final MessageBuilder builder;
     private final long nowMillis;
     private ByteBuffer annotations = ABSENT;
     private ByteBuffer properties = ABSENT;
@@ -35,7 +38,7 @@ final class InboundHeaders {
 
     InboundHeaders(long nowMillis) {
         this.nowMillis = nowMillis;
-        builder.timestamp(nowMillis);
+        builder = new MessageBuilder(() -> nowMillis).persistent(false).timestamp(nowMillis);
     }
 
     void read(ByteBuffer section) {
@@ -84,6 +87,8 @@ final class InboundHeaders {
                 case JmsMapping.REPLY_TO_KIND -> replyToKind = permanentKind(entries.number(key, -1));
                 case JmsMapping.DELIVERY_TIME, JmsMapping.ENQUEUE_TIME -> deliverAt(entries.number(key, 0));
                 case JmsMapping.DELIVERY_DELAY -> deliverAt(after(entries.number(key, 0)));
+                case "x-opt-delivery-cron", "x-opt-delivery-repeat", "x-opt-delivery-period" ->
+                    MessageBuilder.warnIfForeign(key, entries.scalar());
                 default -> entries.raw();
             }
         }
@@ -173,9 +178,18 @@ final class InboundHeaders {
     }
 
     void attachOriginal(BodyForm form, ByteBuffer dataSizes, ByteBuffer tail) {
+        if (builder.hasClassicDelay()) removeAppliedDelay();
         builder.opaque(
                 OptionalHeaders.AMQP,
                 new OriginalSections(form, priority, annotations, properties, applicationProperties, dataSizes, tail)
                         .encode());
+    }
+
+    /** A receiver learns the postponed expiration from the header's time to live. */
+    private void removeAppliedDelay() {
+        if (properties.hasRemaining())
+            properties = SectionEdits.encode(out -> SectionEdits.writeWithoutExpiry(out, properties));
+        applicationProperties = SectionEdits.encode(out -> SectionEdits.writeApplicationProperties(
+                out, applicationProperties, Set.of(ExtensionRules.CLASSIC_DELAY), Map.of()));
     }
 }

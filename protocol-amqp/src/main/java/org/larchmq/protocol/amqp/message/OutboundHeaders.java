@@ -18,7 +18,6 @@ import org.larchmq.protocol.message.MessageReader;
 final class OutboundHeaders {
     private static final int HEADER_FIELDS = 5;
     private static final int PROPERTIES_FIELDS = 13;
-    private static final int EXPIRY_FIELD = 8;
     private static final long MAX_TTL_MILLIS = 0xFFFF_FFFFL;
 
     private final AmqpWriter out;
@@ -48,42 +47,10 @@ final class OutboundHeaders {
             return;
         }
         if (trail.outlivesExpiration() && original.properties().hasRemaining())
-            writeWithoutExpiry(original.properties());
+            SectionEdits.writeWithoutExpiry(out, original.properties());
         else out.raw(original.properties());
-        writeApplicationProperties(original.applicationProperties(), DeliveryProperties.of(trail, null));
-    }
-
-    /** Clients discard expired messages, and a dead letter must reach them. */
-    private void writeWithoutExpiry(ByteBuffer properties) {
-        AmqpReader in = new AmqpReader(properties);
-        int mark = out.section(in.section()).begin(EncodingCodes.LIST32);
-        AmqpReader fields = in.list();
-        int count = 0;
-        for (; fields.remaining() > 0; count++) {
-            ByteBuffer field = fields.raw();
-            if (count == EXPIRY_FIELD) out.value(null);
-            else out.raw(field);
-        }
-        out.end(mark, count);
-    }
-
-    private void writeApplicationProperties(ByteBuffer original, Map<String, ?> added) {
-        int mark = out.section(SectionType.APPLICATION_PROPERTIES).begin(EncodingCodes.MAP32);
-        int count = added.size();
-        if (original.hasRemaining()) {
-            AmqpReader in = new AmqpReader(original);
-            in.section();
-            AmqpReader entries = in.map();
-            for (int i = 0; i < entries.count(); i += 2) {
-                String name = String.valueOf(entries.scalar());
-                ByteBuffer value = entries.raw();
-                if (added.containsKey(name)) continue;
-                out.value(name).raw(value);
-                count++;
-            }
-        }
-        added.forEach((name, value) -> out.value(name).value(value));
-        out.end(mark, 2 * count);
+        SectionEdits.writeApplicationProperties(
+                out, original.applicationProperties(), DeliveryProperties.of(trail, null));
     }
 
     /** Writes the headers of a message that came over another protocol. */
@@ -109,7 +76,7 @@ final class OutboundHeaders {
         else out.uint(groupSequence);
         out.value(take(properties, JmsMapping.REPLY_TO_GROUP_ID, String.class));
         out.end(mark, PROPERTIES_FIELDS);
-        if (!properties.isEmpty()) writeApplicationProperties(ByteBuffer.allocate(0), properties);
+        if (!properties.isEmpty()) SectionEdits.writeApplicationProperties(out, ByteBuffer.allocate(0), properties);
     }
 
     private void writeAnnotations(Address to, @Nullable Address replyTo) {

@@ -1,16 +1,13 @@
-package org.larchmq.protocol.amqp;
+package org.larchmq.message;
 
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.message.DeliveryProperties;
-import org.larchmq.message.ErrorCode;
-import org.larchmq.message.ProtocolException;
 
 /** Translates or refuses the identifiers that Artemis adds to selectors, which would otherwise be absent properties. */
 @NullMarked
-final class ArtemisSelectors {
+public final class ArtemisSelectors {
     /** A string literal or an identifier. An escaped quote reads as two adjacent literals. */
     private static final Pattern TOKEN = Pattern.compile("'[^']*+'?|\\p{javaJavaIdentifierPart}++");
 
@@ -25,14 +22,14 @@ final class ArtemisSelectors {
 
     private ArtemisSelectors() {}
 
-    static boolean hasArtemisIdentifier(String selector) {
+    public static boolean hasArtemisIdentifier(String selector) {
         return TOKEN.matcher(selector)
                 .results()
                 .anyMatch(match -> EQUIVALENTS.containsKey(match.group()) || REMEDIES.containsKey(match.group()));
     }
 
     /** @throws ProtocolException INVALID_SELECTOR */
-    static String translate(String selector) {
+    public static String translate(String selector) {
         return TOKEN.matcher(selector).replaceAll(match -> {
             String token = match.group();
             if (REMEDIES.containsKey(token))
