@@ -14,6 +14,7 @@ import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.message.NameSyntax;
 
 /**
  * A broker in this process: the same code as the server, reached over TCP as the server is. In memory, so that nothing
@@ -31,12 +32,14 @@ import org.larchmq.jms.LarchConnectionFactory;
 public final class EmbeddedLarchMQ implements AutoCloseable {
     private final String host;
     private final int port;
+    private final String options;
     private volatile Broker broker; // null when it is closed, since a static field may keep this object for ever
 
     private EmbeddedLarchMQ(Broker broker, BrokerSettings settings) {
         this.broker = broker;
         this.host = hostInUri(settings.plainHost());
         this.port = broker.port();
+        this.options = settings.destinations().names() == NameSyntax.ACTIVEMQ ? "?names=activemq" : "";
     }
 
     /** A broker that listens on all addresses is reached over the loopback address. */
@@ -70,9 +73,9 @@ public final class EmbeddedLarchMQ implements AutoCloseable {
         return new LarchConnectionFactory(uri());
     }
 
-    /** What a connection factory needs: {@code tcp://127.0.0.1:PORT}, unless the settings name another host. */
+    /** What a connection factory needs: {@code tcp://127.0.0.1:PORT}, unless the settings name another host or name syntax. */
     public String uri() {
-        return "tcp://" + host + ":" + port();
+        return "tcp://" + host + ":" + port() + options;
     }
 
     public int port() {
@@ -132,6 +135,11 @@ public final class EmbeddedLarchMQ implements AutoCloseable {
             if (name.isEmpty()) throw new IllegalArgumentException("name must not be empty");
             users.put(name, Objects.requireNonNull(password, "password"));
             return this;
+        }
+
+        /** Makes virtual-topic and {@code address::queue} names work, also for the clients of {@link EmbeddedLarchMQ#uri}. */
+        public Builder activeMqNames() {
+            return settings(current -> current.with(NameSyntax.ACTIVEMQ));
         }
 
         /** Changes any other setting; called with what the broker would start with. */
