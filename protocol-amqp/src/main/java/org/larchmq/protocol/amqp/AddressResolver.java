@@ -94,6 +94,14 @@ final class AddressResolver {
             refused.accept(new Answer.Refused(e.code(), e.getMessage()));
             return;
         }
+        if (meant.isSubscription() && !session.supportsPositions()) {
+            // some shard is below level 3, and release 0.3 would end the proxied session without a remedy
+            refused.accept(
+                    new Answer.Refused(
+                            ErrorCode.UNSUPPORTED,
+                            "a virtual-topic or fully qualified queue name needs feature level 3; upgrade all brokers, then run 'larchmq cluster upgrade'"));
+            return;
+        }
         if (node.kind() != null || meant.isSubscription())
             resolved.accept(new Address(meant.kind(), meant.destination()));
         else // a bare a::a is of the kind that a bare a would be
