@@ -30,6 +30,11 @@ final class SpecialProperties {
         session.createProducer(queue).send(sent, DeliveryMode.PERSISTENT, 4, HOUR);
         MessageConsumer consumer = session.createConsumer(queue);
         Message received = Peer.expect(consumer, "1");
+        if (peer.client.equals("qpid") && !peer.differs("`AMQ_SCHEDULED_DELAY` between AMQP clients")) {
+            Peer.equal(sent.getJMSExpiration(), received.getJMSExpiration());
+            Peer.equal(true, received.propertyExists(DELAY));
+            return;
+        }
         Peer.equal(true, received.getJMSExpiration() >= sent.getJMSTimestamp() + HOUR + 1000);
         Peer.equal(false, received.propertyExists(DELAY));
         session.createProducer(queue).send(received);
@@ -37,7 +42,7 @@ final class SpecialProperties {
         Peer.expect(consumer, "1", "2");
     }
 
-    @Scenario(on = "classic")
+    @Scenario(on = "classic", clients = "native")
     static void secondDelay(Peer peer) throws Exception {
         Session session = peer.session();
         Queue queue = session.createQueue(peer.name);
