@@ -15,6 +15,9 @@ public final class DeduplicationId {
     /** The field that follows the checksum in a RocketMQ opaque header if the client draws a new key for every send. */
     public static final int KEY_PER_SEND_FIELD = 5;
 
+    /** The smallest window that accepts relayed messages. It holds two batches of the bridge. */
+    public static final int MIN_RELAY_WINDOW = 1000;
+
     private final ByteReader in = new ByteReader();
     private boolean isFromOwnProperty;
     private boolean isReusable;
@@ -22,16 +25,36 @@ public final class DeduplicationId {
     /**
      * Returns the id's text in UTF-8: the first non-empty one of {@link #PROPERTY}, {@link #ARTEMIS_PROPERTY} and a foreign id
      * that is marked as unique. Returns null, without allocating, if there is none. A malformed message has none.
+     * The properties of a relayed message do not count, because the other broker has accepted it whatever they say.
      */
     public byte @Nullable [] read(MessageRef message) {
         isFromOwnProperty = false;
         isReusable = false;
         try {
+            if (isRelayed(message)) return relayedId(message);
             byte[] id = fromProperties(message.buffer(), message.at());
             return id != null ? id : fromForeignId(message.buffer(), message.at());
         } catch (ProtocolException malformed) {
             return null;
         }
+    }
+
+    /** Whether the message was relayed from another broker, by a sender that relies on deduplication. */
+    public boolean isRelayed(MessageRef message) {
+        ByteBuffer buffer = message.buffer();
+        if ((buffer.get(MessageLayout.headersAt(message.at())) & MessageLayout.FOREIGN_ID_IS_UNIQUE) == 0) return false;
+        try {
+            return OptionalHeaders.find(buffer, message.at(), MessageLayout.HAS_OPAQUE, in)
+                    && in.getUnsignedByte() == OptionalHeaders.RELAY;
+        } catch (ProtocolException malformed) {
+            return false;
+        }
+    }
+
+    /** Returns the last two headers as they are encoded: the opaque field and the foreign id. */
+    private byte[] relayedId(MessageRef message) {
+        OptionalHeaders.find(message.buffer(), message.at(), MessageLayout.HAS_OPAQUE, in);
+        return in.getBytes(in.remaining());
     }
 
     /** Whether the id that was read last is a RocketMQ key that a deliberate second send may repeat. */

@@ -21,6 +21,9 @@ public final class OptionalHeaders {
     /** Protocol numbers of the opaque field. */
     public static final int AMQP = 1, ROCKETMQ = 2;
 
+    /** The opaque field of a message that was relayed from another broker. It is a part of the {@link DeduplicationId}. */
+    public static final int RELAY = 3;
+
     private OptionalHeaders() {}
 
     /**

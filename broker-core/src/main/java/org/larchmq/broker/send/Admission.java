@@ -50,6 +50,7 @@ public final class Admission {
     private final HalfMessages halves;
     private final LimitWithReserve delayed;
     private final PersistenceRule persistence;
+    private final DeduplicationId ids = new DeduplicationId();
     private final int maxMessageBytes;
     private final int maxWholeMessageBytes;
     private long settingsSeen = -1;
@@ -136,8 +137,9 @@ public final class Admission {
     Answer.Refused admitNew(Destination destination, MessageRef message, boolean isScheduled) {
         Answer.Refused refused = admitCopy(destination, message, isScheduled);
         if (refused != null) return refused;
-        if (!shard.journal().supports(FeatureLevel.V2) && new DeduplicationId().usesOwnProperty(message))
-            return NO_DEDUPLICATION;
+        if (!shard.journal().supports(FeatureLevel.V2) && ids.usesOwnProperty(message)) return NO_DEDUPLICATION;
+        if (ids.isRelayed(message)) refused = checkDeduplicatesRelayed(destination);
+        if (refused != null) return refused;
         if (!message.isPersistent()) countNonPersistent(destination);
         readSettings();
         if (hasDefaultTimeToLive && message.expirationMillis() == 0) {
@@ -150,6 +152,20 @@ public final class Admission {
                         shard.clock().currentTimeMillis());
         }
         return null;
+    }
+
+    /** The bridge repeats a batch whose outcome it does not know, and must not create duplicates unnoticed. */
+    private Answer.Refused checkDeduplicatesRelayed(Destination destination) {
+        if (!shard.journal().supports(FeatureLevel.V3))
+            return new Answer.Refused(
+                    ErrorCode.LIMIT_REACHED,
+                    "the bridge needs feature level 3; upgrade all brokers, then run 'larchmq cluster upgrade'");
+        int window = policy.of(destination, DestinationSettings.DEDUPLICATION_WINDOW);
+        if (window >= DeduplicationId.MIN_RELAY_WINDOW) return null;
+        return new Answer.Refused(
+                ErrorCode.LIMIT_REACHED,
+                "the deduplication.window of " + destination + " is " + window + ", and the bridge needs at least "
+                        + DeduplicationId.MIN_RELAY_WINDOW + "; raise it with 'larchmq destination set'");
     }
 
     /** Like {@link #admitNew}, for a message that a broker has admitted before: it keeps its expiration. */

@@ -13,6 +13,7 @@
  *   <li>{@code LarchXAConnectionFactory.createRecoveryResources}: recovery of distributed transactions, also while the
  *       broker is down.
  *   <li>{@link org.larchmq.jms.spi.BackOff}: the pauses with which the client itself reconnects.
+ *   <li>{@link org.larchmq.jms.spi.RelayedMessages}: messages that a bridge brings from another broker.
  * </ul>
  *
  * <p>Called by: adapters, the factories and the rooms link and session. Calls: message, error. Threads: each class says

@@ -250,6 +250,12 @@ public class LarchMessage extends MessageHeaders {
                 sentProperty(ExtensionProperties.DELIVER_AT), sentProperty(ExtensionProperties.ARTEMIS_DELIVER_AT));
     }
 
+    /** Sets a property as other protocols can: under any name, and also to a character or bytes. */
+    public final void setForeignProperty(String name, Object value) throws JMSException {
+        ExtensionProperties.check(name, value);
+        properties().setUnchecked(name, value);
+    }
+
     final Object property(String name) {
         return properties().get(name);
     }

@@ -33,7 +33,10 @@ public final class MessageEncoder {
         out.putByte(MessageLayout.CURRENT_VERSION).putByte(message.bodyType());
         int flags = flags(send, nullBody);
         out.putByte(flags).putByte(send.options().priority());
-        out.putLong(send.timestampMillis()).putLong(send.expirationMillis()).putLong(send.deliveryTimeMillis());
+        OriginalHeaders original = message.original();
+        if (original == null) out.putLong(send.timestampMillis()).putLong(send.expirationMillis());
+        else out.putLong(original.timestampMillis()).putLong(original.expirationMillis());
+        out.putLong(send.deliveryTimeMillis());
         out.putLong(send.producerId()).putLong(send.sequence());
         out.putInt(0).putInt(0).putInt(0).putInt(0); // tag hash and three sizes, below
         int headersAt = out.size();

@@ -38,6 +38,7 @@ abstract class MessageHeaders implements Message {
     private String correlationId;
     private byte[] correlationIdBytes;
     private String type;
+    private OriginalHeaders original; // null unless the message is being relayed
 
     MessageHeaders() {}
 
@@ -59,6 +60,20 @@ abstract class MessageHeaders implements Message {
         priority = MessageLayout.priority(frame, at);
         this.destination = destination;
         this.redelivered = redelivered;
+    }
+
+    /** Makes every send of this object keep the headers that the message had on another broker. */
+    public final void relayAs(OriginalHeaders headers) {
+        original = headers;
+    }
+
+    final OriginalHeaders original() {
+        return original;
+    }
+
+    /** Returns the ID by which a relayed message is deduplicated; null for any other message. */
+    public final String relayedId() {
+        return original == null ? null : original.messageId();
     }
 
     /** Sets the headers that a send decides. */
@@ -84,6 +99,8 @@ abstract class MessageHeaders implements Message {
         if (!isText) presence |= MessageLayout.CORRELATION_ID_IS_BYTES;
         if (replyTo != null) presence |= MessageLayout.HAS_REPLY_TO;
         if (type != null) presence |= MessageLayout.HAS_TYPE;
+        if (relayedId() != null)
+            presence |= MessageLayout.HAS_OPAQUE | MessageLayout.HAS_FOREIGN_ID | MessageLayout.FOREIGN_ID_IS_UNIQUE;
         out.putByte(presence);
         if (correlationIdBytes != null) out.putInt(correlationIdBytes.length).putBytes(correlationIdBytes);
         else if (correlationId != null) out.putString(correlationId);
@@ -92,6 +109,10 @@ abstract class MessageHeaders implements Message {
             out.putByte(to.kind().number()).putShortString(to.name());
         }
         if (type != null) out.putString(type);
+        if (relayedId() != null) {
+            out.putByte(OptionalHeaders.RELAY).putInt(Long.BYTES).putLong(original.discriminator());
+            out.putString(original.messageId());
+        }
     }
 
     /** @throws jakarta.jms.InvalidDestinationException when it is another provider's */

@@ -72,6 +72,11 @@ final class MessageProperties {
                     "property '" + name + "' cannot hold a " + value.getClass().getName(),
                     ClientError.MESSAGE_FORMAT.text());
         }
+        setUnchecked(name, value);
+    }
+
+    /** Sets a property whatever its name and type. */
+    void setUnchecked(String name, Object value) throws JMSException {
         if (values.size() >= MAX_COUNT && !values.containsKey(name)) {
             throw JmsErrors.messageFormat("a message has at most " + MAX_COUNT + " properties");
         }

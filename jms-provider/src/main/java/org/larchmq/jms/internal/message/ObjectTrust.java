@@ -176,7 +176,7 @@ public final class ObjectTrust {
         }
     }
 
-    boolean isTrusted(Class<?> type) {
+    public boolean isTrusted(Class<?> type) {
         while (type.isArray()) type = type.getComponentType();
         if (type.isPrimitive() || trustsAll) return true;
         String name = type.getName();

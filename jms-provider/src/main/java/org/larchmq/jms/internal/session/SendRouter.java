@@ -75,6 +75,8 @@ final class SendRouter {
     }
 
     private static int keySlot(@Nullable Object group, Message message) throws JMSException {
+        if (message instanceof LarchMessage own && own.relayedId() != null)
+            return MessageSlots.ofProperties(group, own.relayedId(), null);
         return MessageSlots.ofProperties(
                 group,
                 sentProperty(message, DeduplicationId.PROPERTY),

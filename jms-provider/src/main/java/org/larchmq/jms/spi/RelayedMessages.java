@@ -1,0 +1,50 @@
+package org.larchmq.jms.spi;
+
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.message.LarchMessage;
+import org.larchmq.jms.internal.message.ObjectTrust;
+import org.larchmq.jms.internal.message.OriginalHeaders;
+
+/** Prepares a copy of another broker's message. The copy must have been created by a session of this provider. */
+@NullMarked
+public final class RelayedMessages {
+    private RelayedMessages() {}
+
+    /**
+     * Makes consumers of the copy see the original's ID, timestamp and expiration. The broker stores only one of the copies that have
+     * the same ID and discriminator, and refuses them if the destination's deduplication window is below 1,000. A consumer that
+     * forwards the message sends a new one.
+     *
+     * @param discriminator tells apart different messages that have the same ID, for example a checksum
+     */
+    public static void keepIdentity(Message copy, Message original, long discriminator) throws JMSException {
+        own(copy)
+                .relayAs(new OriginalHeaders(
+                        original.getJMSMessageID(),
+                        discriminator,
+                        original.getJMSTimestamp(),
+                        original.getJMSExpiration()));
+    }
+
+    /** Sets a property that other brokers allow: its name need not be an identifier, and its value may be a character or bytes. */
+    public static void setProperty(Message copy, String name, @Nullable Object value) throws JMSException {
+        own(copy).setForeignProperty(name, value);
+    }
+
+    /** Returns the classes that the client option {@code trustedPackages} allows with these packages. */
+    public static Predicate<Class<?>> trustedClasses(List<String> packages) {
+        return new ObjectTrust(packages)::isTrusted;
+    }
+
+    private static LarchMessage own(Message copy) throws JMSException {
+        if (copy instanceof LarchMessage own) return own;
+        throw JmsErrors.messageFormat("the copy was not created by a LarchMQ session: "
+                + copy.getClass().getName());
+    }
+}
