@@ -32,9 +32,9 @@
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
     <dependency><groupId>jakarta.jms</groupId><artifactId>jakarta.jms-api</artifactId></dependency>
-    <!-- not known to the code: commands found by name (perf, rig), the client jars, and what quickstart runs -->
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId></dependency>
+    <!-- not known to the code: commands found by name (perf, rig), and what quickstart runs -->
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-bench</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><scope>runtime</scope></dependency>
     <dependency>
       <groupId>org.larchmq</groupId><artifactId>larchmq-samples</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId></exclusion></exclusions>

@@ -2,7 +2,7 @@
 rem Runs the LarchMQ command line on Windows. "larchmq --help" lists the commands.
 rem
 rem   LARCHMQ_JAVA        the java program; otherwise that of JAVA_HOME, otherwise the one on the PATH
-rem   LARCHMQ_JAVA_OPTS   JVM options of start, perf and rig; they override the defaults below
+rem   LARCHMQ_JAVA_OPTS   JVM options of start, bridge, perf and rig; they override the defaults below
 rem   LARCHMQ_LOG_LEVEL   DEBUG, INFO (default), WARN or ERROR
 setlocal EnableExtensions DisableDelayedExpansion
 
@@ -32,6 +32,9 @@ set "collector=-XX:+UseSerialGC"
 set "heap="
 set "kind=.commands"
 set "given="
+if "%larchmq_command%"=="bridge" set "defaults=-XX:FreqInlineSize=100 -Dio.netty.leakDetection.level=disabled"
+if "%larchmq_command%"=="bridge" set "collector="
+if "%larchmq_command%"=="bridge" set given=%LARCHMQ_JAVA_OPTS%
 if not "%larchmq_command%"=="start" if not "%larchmq_command%"=="perf" if not "%larchmq_command%"=="rig" goto options
 set "defaults=-XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=128m -XX:FreqInlineSize=100 -Dio.netty.leakDetection.level=disabled"
 set "collector=-XX:+UseParallelGC -XX:InitialTenuringThreshold=1"

@@ -65,6 +65,9 @@ class DependencyTest {
                         "javax.xml..",
                         "org.xml.sax..",
                         "jakarta.jms",
+                        "org.larchmq.jms",
+                        "org.larchmq.jms.error",
+                        "org.larchmq.jms.spi",
                         "org.eclipse.jetty..",
                         "tools.jackson.core..",
                         "io.prometheus.metrics..",
@@ -119,6 +122,17 @@ class DependencyTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("..server.sql", "..server.transfer", "org.h2..")
+                .check(SERVER);
+    }
+
+    @Test
+    void theBridgeAndTheClientRunOnlyInCommands() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..server.cli", "..server.bridge", "..server.migrate..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("..server.bridge", "org.larchmq.jms..")
                 .check(SERVER);
     }
 

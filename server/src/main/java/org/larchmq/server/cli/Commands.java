@@ -40,6 +40,7 @@ final class Commands {
             "import",
             "migrate",
             "sql",
+            "bridge",
             "backup",
             "cluster",
             "shard",
@@ -109,6 +110,7 @@ final class Commands {
             case "export" -> new ExportCommand();
             case "import" -> new ImportCommand();
             case "migrate" -> new MigrateCommand();
+            case "bridge" -> new BridgeCommand();
             case "sql" -> new SqlCommand();
             case "backup" -> new BackupCommand();
             case "context" -> new ContextCommand();

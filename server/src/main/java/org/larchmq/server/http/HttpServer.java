@@ -45,7 +45,7 @@ public final class HttpServer {
         server.start();
     }
 
-    private static HttpConnectionFactory http() {
+    static HttpConnectionFactory http() {
         HttpConfiguration http = new HttpConfiguration();
         http.setRequestHeaderSize(MOST_HEADER_BYTES);
         http.setSendServerVersion(false);

@@ -11,19 +11,19 @@ import java.util.Optional;
 import org.larchmq.broker.session.Views.Buckets;
 
 /** Collects the series of one scrape, and writes them in the text format of Prometheus. Not thread safe. */
-final class Exposition {
+public final class Exposition {
     private final Map<String, GaugeSnapshot.Builder> gauges = new HashMap<>();
     private final Map<String, CounterSnapshot.Builder> counters = new HashMap<>();
     private final MetricSnapshots.Builder all = MetricSnapshots.builder();
     private final Labels common;
 
     /** @param shard labels every series, if the cluster has several */
-    Exposition(Optional<String> shard) {
+    public Exposition(Optional<String> shard) {
         common = shard.map(name -> Labels.of("shard", name)).orElse(Labels.EMPTY);
     }
 
     /** @param labels names and values in turn */
-    void gauge(String name, String help, double value, String... labels) {
+    public void gauge(String name, String help, double value, String... labels) {
         gauges.computeIfAbsent(
                         name, absent -> GaugeSnapshot.builder().name(name).help(help))
                 .dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
@@ -33,7 +33,7 @@ final class Exposition {
     }
 
     /** @param name without "_total" */
-    void counter(String name, String help, double value, String... labels) {
+    public void counter(String name, String help, double value, String... labels) {
         counters.computeIfAbsent(
                         name, absent -> CounterSnapshot.builder().name(name).help(help))
                 .dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
@@ -59,7 +59,7 @@ final class Exposition {
                 .build());
     }
 
-    byte[] text() throws IOException {
+    public byte[] text() throws IOException {
         gauges.values().forEach(gauge -> all.metricSnapshot(gauge.build()));
         counters.values().forEach(counter -> all.metricSnapshot(counter.build()));
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -1,0 +1,86 @@
+package org.larchmq.server.bridge;
+
+import jakarta.jms.Message;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.message.DeduplicationId;
+
+/** The messages of one transaction at the source. */
+@NullMarked
+final class Batch {
+    static final int MAX_MESSAGES = DeduplicationId.MIN_RELAY_WINDOW / 2;
+    private static final long MAX_BYTES = 4 << 20;
+
+    private final List<Entry> entries = new ArrayList<>();
+    private final Map<Long, Entry> byChecksum = new HashMap<>();
+    private long bytes;
+    private boolean isClosed;
+
+    /** A received message, and what has become of it. */
+    final class Entry {
+        final Message message;
+        private boolean isMeasured;
+        private boolean isStored;
+        private @Nullable String rejection;
+
+        private Entry(Message message) {
+            this.message = message;
+        }
+
+        void measured(long itsBytes) {
+            if (!isMeasured) bytes += itsBytes;
+            isMeasured = true;
+        }
+
+        /** Records the message's checksum. Returns false if another message of the batch has it too. */
+        boolean claim(long checksum) {
+            return equals(byChecksum.computeIfAbsent(checksum, absent -> this));
+        }
+
+        /** Also ends the batch, because the size of the message may be unknown. */
+        void reject(String reason) {
+            rejection = reason;
+            isClosed = true;
+        }
+
+        @Nullable
+        String rejection() {
+            return rejection;
+        }
+
+        void committedAtTarget() {
+            isStored = rejection == null;
+        }
+    }
+
+    Entry add(Message message) {
+        Entry entry = new Entry(message);
+        entries.add(entry);
+        return entry;
+    }
+
+    boolean hasRoom() {
+        return !isClosed && entries.size() < MAX_MESSAGES && bytes < MAX_BYTES;
+    }
+
+    List<Entry> entries() {
+        return entries;
+    }
+
+    long stored() {
+        return entries.stream().filter(entry -> entry.isStored).count();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    Set<Long> checksums() {
+        return byChecksum.keySet();
+    }
+}

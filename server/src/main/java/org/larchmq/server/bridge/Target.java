@@ -1,0 +1,132 @@
+package org.larchmq.server.bridge;
+
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageFormatException;
+import jakarta.jms.MessageProducer;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.jms.error.ClientError;
+import org.larchmq.jms.spi.RelayedMessages;
+
+/** The sending half of a route. After a failure it is disconnected, and the next call connects again. */
+@NullMarked
+final class Target implements AutoCloseable {
+    private final BridgeConfig.Route route;
+    private final Brokers.Connector broker;
+    private final String clientId;
+    private final MessageCopier copier;
+    private final Repeats repeats;
+    private final String address;
+    private final boolean keepsCopies;
+    private @Nullable Connected connected;
+
+    private record Connected(Endpoint endpoint, MessageProducer producer) {}
+
+    /** The target has failed. Nothing is known of its transaction, but that of the source is unaffected. */
+    static final class UnavailableException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        UnavailableException(Exception cause) {
+            super("the target is unavailable", cause);
+        }
+    }
+
+    Target(BridgeConfig.Route route, Brokers brokers, String clientId, Repeats repeats) {
+        this.route = route;
+        this.clientId = clientId;
+        this.repeats = repeats;
+        address = route.address().toString();
+        keepsCopies = !(route.address().isTopic() && brokers.remoteRepeatsTopicMessages());
+        broker = route.isInbound() ? brokers.local() : brokers.remote();
+        copier = new MessageCopier(route, brokers.objects());
+    }
+
+    void connect() throws UnavailableException {
+        try {
+            connected();
+        } catch (JMSException | RuntimeException e) {
+            throw disconnect(e);
+        }
+    }
+
+    private Connected connected() throws JMSException {
+        if (connected == null) {
+            Endpoint endpoint = new Endpoint(broker, clientId, route.address());
+            try {
+                connected = new Connected(endpoint, endpoint.createProducer());
+            } catch (JMSException | RuntimeException e) {
+                endpoint.close();
+                throw e;
+            }
+        }
+        connected.endpoint().checkConnected();
+        return connected;
+    }
+
+    /**
+     * Adds a message to the transaction, or marks it as rejected.
+     *
+     * @return false, without doing either, if the batch has an identical message
+     */
+    boolean send(Batch.Entry entry) throws UnavailableException {
+        try {
+            return send(entry, connected());
+        } catch (JMSException | RuntimeException e) {
+            if (!isFaultOfMessage(e)) throw disconnect(e);
+            entry.reject(Failures.describe(e));
+            return true;
+        }
+    }
+
+    private boolean send(Batch.Entry entry, Connected to) throws JMSException {
+        Message original = entry.message;
+        ContentDigest digest = new ContentDigest();
+        digest.add(address);
+        Message copy = copier.copy(original, to.endpoint().session(), digest);
+        entry.measured(digest.bytes());
+        long timeToLiveMillis = 0;
+        if (route.isInbound()) {
+            if (keepsCopies && original.getJMSMessageID() != null && !entry.claim(digest.checksum())) return false;
+            RelayedMessages.keepIdentity(copy, original, repeats.discriminator(digest.checksum()));
+        } else if (original.getJMSExpiration() != 0) {
+            // An expired message is sent too, so that the target's expiry policy applies.
+            timeToLiveMillis = Math.max(1, original.getJMSExpiration() - System.currentTimeMillis());
+        }
+        to.producer().send(copy, original.getJMSDeliveryMode(), priorityOf(original), timeToLiveMillis);
+        return true;
+    }
+
+    /** Other protocols have priorities above 9. */
+    static int priorityOf(Message message) throws JMSException {
+        return Math.min(9, message.getJMSPriority() & 0xFF);
+    }
+
+    private static boolean isFaultOfMessage(Exception failure) {
+        return failure instanceof MessageFormatException
+                || (failure instanceof JMSException refusal
+                        && ClientError.MESSAGE_TOO_LARGE.text().equals(refusal.getErrorCode()));
+    }
+
+    void commit() throws UnavailableException {
+        try {
+            Endpoint endpoint = Objects.requireNonNull(connected).endpoint();
+            endpoint.session().commit();
+            endpoint.checkConnected(); // a client may report a failed send only to the listener
+        } catch (JMSException | RuntimeException e) {
+            throw disconnect(e);
+        }
+    }
+
+    private UnavailableException disconnect(Exception cause) {
+        close();
+        return new UnavailableException(cause);
+    }
+
+    @Override
+    public void close() {
+        if (connected != null) connected.endpoint().close();
+        connected = null;
+    }
+}

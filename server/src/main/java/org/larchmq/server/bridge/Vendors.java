@@ -1,0 +1,99 @@
+package org.larchmq.server.bridge;
+
+import jakarta.jms.BytesMessage;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageFormatException;
+import java.lang.reflect.Method;
+import java.util.Properties;
+import java.util.Set;
+import javax.naming.Context;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.DeduplicationId;
+import org.larchmq.message.ExtensionRules;
+
+/** What the bridge knows about particular brokers beyond the messaging API. */
+@NullMarked
+final class Vendors {
+    private static final String CLASSIC_JNDI = "org.apache.activemq.jndi.";
+    private static final String QPID_JNDI = "org.apache.qpid.jms.jndi.";
+    private static final String CLASSIC_BLOB = "org.apache.activemq.command.ActiveMQBlobMessage";
+    private static final String ARTEMIS_MESSAGE = "org.apache.activemq.artemis.jms.client.ActiveMQMessage";
+
+    /** These describe one delivery or the source's storage, and would mislead a consumer or a broker on the other side. */
+    private static final Set<String> SOURCE_PROPERTIES = Set.of(
+            "JMSXDeliveryCount",
+            "JMSXRcvTimestamp",
+            "JMSXConsumerTXID",
+            "JMSXProducerTXID",
+            "JMSXState",
+            "JMSXGroupFirstForConsumer",
+            "JMSActiveMQBrokerInTime",
+            "JMSActiveMQBrokerOutTime",
+            "scheduledJobId",
+            "x-opt-delivery-time",
+            "x-opt-delivery-delay",
+            "__AMQ_CID",
+            "_AMQ_ROUTING_TYPE",
+            ExtensionRules.OUTBOX);
+
+    private Vendors() {}
+
+    /** Overrides those defaults of a client that do not suit a bridge, unless the user has set them. */
+    static void addClientDefaults(Properties jndi) {
+        String factory = jndi.getProperty(Context.INITIAL_CONTEXT_FACTORY, "");
+        if (factory.startsWith(CLASSIC_JNDI)) addClassicDefaults(jndi, jndi.toString());
+        if (factory.startsWith(QPID_JNDI)) addQpidDefaults(jndi, jndi.toString());
+    }
+
+    private static void addQpidDefaults(Properties jndi, String given) {
+        String prefix = "property.connectionfactory.ConnectionFactory.";
+        if (!given.contains("prefetchPolicy.")) jndi.setProperty(prefix + "prefetchPolicy.all", "10");
+        // It would hide the properties whose names are not identifiers.
+        if (!given.contains("validatePropertyNames")) jndi.setProperty(prefix + "validatePropertyNames", "false");
+    }
+
+    private static void addClassicDefaults(Properties jndi, String given) {
+        // It would buffer 1,000 messages of any size.
+        if (!given.contains("prefetchPolicy.")) jndi.setProperty("prefetchPolicy.all", "10");
+        // It would dead-letter a batch after six interruptions.
+        if (!given.contains("redeliveryPolicy.")) jndi.setProperty("redeliveryPolicy.maximumRedeliveries", "-1");
+        // It would dead-letter a message whose ID it has seen.
+        if (!given.contains("checkForDuplicates")) jndi.setProperty("checkForDuplicates", "false");
+        // TrustedObjects decides instead.
+        if (!given.contains("trustedPackages") && !given.contains("trustAllPackages"))
+            jndi.setProperty("trustAllPackages", "true");
+    }
+
+    /** Classic can dispatch a message twice to a durable subscriber that connects while it is published. That is no second copy. */
+    static boolean repeatsTopicMessages(Properties jndi) {
+        return jndi.getProperty(Context.INITIAL_CONTEXT_FACTORY, "").startsWith(CLASSIC_JNDI);
+    }
+
+    static boolean isCopied(String property, boolean isInbound) {
+        if (SOURCE_PROPERTIES.contains(property) || ExtensionRules.concernsScheduling(property)) return false;
+        if (property.startsWith("_AMQ_LARGE_") || property.startsWith("__HDR_")) return false;
+        // Artemis refuses a whole transaction for one known ID, so a batch could never be repeated.
+        return isInbound
+                || !(property.equals(DeduplicationId.ARTEMIS_PROPERTY) || property.equals(DeduplicationId.PROPERTY));
+    }
+
+    /** Refuses the bytes that Classic decodes only for its own AMQP consumers. */
+    static void checkNotEncodedAmqp(BytesMessage message) throws JMSException {
+        if (Boolean.TRUE.equals(message.getObjectProperty("JMS_AMQP_NATIVE")))
+            throw new MessageFormatException("its body is an encoded AMQP message; use an amqp:// connector with"
+                    + " transport.transformer=jms on ActiveMQ Classic, or bridge this destination with Qpid JMS");
+    }
+
+    /** Whether a message of none of the five body types has a body all the same. */
+    static boolean hasHiddenBody(Message message) {
+        Class<?> type = message.getClass();
+        if (!type.getName().equals(ARTEMIS_MESSAGE)) return type.getName().equals(CLASSIC_BLOB);
+        try {
+            Method core = type.getMethod("getCoreMessage");
+            return (int) core.getReturnType().getMethod("getBodySize").invoke(core.invoke(message)) > 0;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot tell whether the message has a body", e);
+        }
+    }
+}

@@ -1,0 +1,444 @@
+package org.larchmq.server.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.StreamMessage;
+import jakarta.jms.TextMessage;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.bridge.RouteStatus.State;
+import org.larchmq.server.http.ProbeServer;
+import org.larchmq.server.monitor.Address;
+
+/** A second LarchMQ plays the other broker. The soak test activemq-migration uses the real ones. */
+@Tag("slow")
+class BridgeTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final AtomicInteger NAMES = new AtomicInteger();
+    private static AdministeredBroker remote;
+    private static AdministeredBroker local;
+
+    private final String name = "orders" + NAMES.incrementAndGet();
+    private final JMSContext there = factory(remote).createContext();
+    private final JMSContext here = factory(local).createContext();
+    private final Queue queue = here.createQueue(name);
+    private final Interception atRemote = new Interception();
+    private final Interception atLocal = new Interception();
+    private final List<Bridge> bridges = new ArrayList<>();
+    private AdministeredBroker ours = local;
+    private List<String> trusted = List.of();
+    private Duration untilIdle;
+
+    @BeforeAll
+    static void startBrokers(@TempDir Path first, @TempDir Path second) throws Exception {
+        remote = new AdministeredBroker(first, "redelivery.delays=0").start();
+        local = new AdministeredBroker(second, "limits.maxMessage=1MiB").start();
+    }
+
+    @AfterAll
+    static void stopBrokers() {
+        remote.close();
+        local.close();
+    }
+
+    @AfterEach
+    void close() {
+        bridges.forEach(Bridge::close);
+        there.close();
+        here.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void bodiesAndHeadersCross(boolean isInbound) throws Exception {
+        trusted = List.of("java.util");
+        JMSContext from = isInbound ? there : here;
+        StreamMessage stream = from.createStreamMessage();
+        stream.writeLong(7);
+        List<Object> bodies = List.of("text", new byte[] {1}, Map.of("a", 1), new UUID(1, 2));
+        from.createProducer()
+                .setPriority(7)
+                .setTimeToLive(3_600_000)
+                .setJMSType("order")
+                .setJMSCorrelationID("c")
+                .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
+                .setJMSReplyTo(from.createTopic("replies"))
+                .setProperty("JMSXGroupID", "g")
+                .setProperty("amount", (short) 3)
+                .send(queue, stream)
+                .send(queue, "text")
+                .send(queue, new byte[] {1})
+                .send(queue, Map.<String, Object>of("a", 1))
+                .send(queue, new UUID(1, 2));
+
+        start(new BridgeConfig.Route(isInbound, Address.parse(name), null));
+
+        JMSConsumer consumer = (isInbound ? here : there).createConsumer(queue);
+        StreamMessage first = (StreamMessage) consumer.receive(PATIENCE.toMillis());
+        assertThat(first.readObject()).isEqualTo(7L);
+        assertThat(headers(first)).isEqualTo(headers(stream));
+        if (isInbound) {
+            assertThat(first.getJMSMessageID()).isEqualTo(stream.getJMSMessageID());
+            assertThat(first.getJMSTimestamp()).isEqualTo(stream.getJMSTimestamp());
+            assertThat(first.getJMSExpiration()).isEqualTo(stream.getJMSExpiration());
+        } else {
+            assertThat(first.getStringProperty(MessageCopier.ORIGINAL_ID)).isEqualTo(stream.getJMSMessageID());
+            assertThat(first.getJMSExpiration()).isPositive();
+        }
+        for (Object body : bodies)
+            assertThat(consumer.receive(PATIENCE.toMillis()).getBody(Object.class))
+                    .isEqualTo(body);
+    }
+
+    private static List<Object> headers(Message message) throws JMSException {
+        return List.of(
+                message.getJMSPriority(),
+                message.getJMSDeliveryMode(),
+                message.getJMSType(),
+                message.getJMSCorrelationID(),
+                message.getJMSReplyTo(),
+                message.getObjectProperty("JMSXGroupID"),
+                message.getObjectProperty("amount"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aCommitWithAnUnknownOutcomeStoresEachMessageOnce(boolean isAtSource, boolean takesEffect) throws Exception {
+        List<String> sent = send(20);
+        (isAtSource ? atRemote : atLocal).once("commit", commit -> {
+            if (takesEffect) commit.call();
+            throw new JMSException("no answer");
+        });
+
+        Bridge bridge = start();
+
+        assertDrainedTo(sent);
+        if (isAtSource) awaitStatus(bridge, status -> status.inDoubt() > 0);
+    }
+
+    @Test
+    void aRepeatedBatchMeetsItsOriginalsOnAPartitionedQueue(@TempDir Path first, @TempDir Path second)
+            throws Exception {
+        try (var main = AdministeredBroker.leader(first);
+                var other = main.shard("b", second)) {
+            assertThat(main.larchmq("placement", "set", name, "--shards", "main,b", "--by", "key")
+                            .exitCode())
+                    .isZero();
+            ours = other;
+            List<String> sent = send(40);
+            atRemote.once("commit", BridgeTest::fail);
+
+            try (Bridge bridge = start();
+                    JMSContext context = factory(main).createContext()) {
+                awaitStatus(bridge, status -> status.moved() == sent.size());
+                assertThat(texts(context)).containsExactlyInAnyOrderElementsOf(sent);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"deduplication.window, 0, 1000", "deduplication.window, 999, 1000", "readOnly, true, false"})
+    void aRefusedBatchIsHeldWithoutARollback(String setting, String refusing, String accepting) throws Exception {
+        List<String> sent = send(5);
+        set(remote, "redelivery.maxDeliveries", "1");
+        set(local, setting, refusing);
+
+        Bridge bridge = start();
+
+        awaitStatus(
+                bridge,
+                status -> status.reason().contains(setting) && status.reason().contains("the next message"));
+        assertThat(BridgePages.of(bridge).get("/health/ready").call().isHealthy())
+                .isFalse();
+        set(local, setting, accepting);
+        assertDrainedTo(sent);
+    }
+
+    @Test
+    void aBatchPassesThroughAFullQueueThatIsSmallerThanIt() throws Exception {
+        set(local, "limit.messages", "1");
+        here.createProducer().send(queue, "earlier");
+        List<String> sent = send(3);
+        set(remote, "redelivery.maxDeliveries", "1");
+
+        awaitStatus(start(), status -> status.state() == State.WAITING);
+
+        JMSConsumer consumer = here.createConsumer(queue);
+        consumer.receive(PATIENCE.toMillis());
+        for (String text : sent)
+            assertThat(consumer.receiveBody(String.class, PATIENCE.toMillis())).isEqualTo(text);
+    }
+
+    @Test
+    void messagesThatShareAnIdAreAllStored() throws Exception {
+        set(remote, "deduplication.window", "0");
+        List<String> sent = List.of("a", "b", "a", "a");
+        for (String text : sent)
+            there.createProducer()
+                    .setDisableMessageTimestamp(true)
+                    .setProperty("_AMQ_DUPL_ID", "same")
+                    .send(queue, text);
+        atRemote.always("receive", BridgeTest::withOneId);
+        atRemote.once("commit", BridgeTest::fail);
+
+        start();
+
+        assertDrainedTo(sent);
+    }
+
+    @Test
+    void aTopicMessageThatIsDispatchedTwiceIsStoredOnce() {
+        JMSConsumer subscriber = here.createConsumer(here.createTopic(name));
+        atRemote.always("receive", BridgeTest::withOneId);
+        awaitStatus(
+                start(new BridgeConfig.Route(true, new Address(true, name), null)),
+                status -> status.state() == State.RUNNING);
+
+        for (String text : List.of("a", "a", "b"))
+            there.createProducer().setDisableMessageTimestamp(true).send(there.createTopic(name), text);
+
+        for (String text : List.of("a", "b"))
+            assertThat(subscriber.receiveBody(String.class, PATIENCE.toMillis()))
+                    .isEqualTo(text);
+    }
+
+    @Test
+    void identicalMessagesWithoutAnIdAreAllStored() throws Exception {
+        there.createProducer()
+                .setDisableMessageID(true)
+                .setDisableMessageTimestamp(true)
+                .send(queue, "a")
+                .send(queue, "a");
+        start();
+        assertDrainedTo(List.of("a", "a"));
+    }
+
+    @Test
+    void anApplicationCanSendAMessageBackToItsQueue() {
+        send(1);
+        start();
+        JMSConsumer consumer = here.createConsumer(queue);
+
+        here.createProducer().send(queue, consumer.receive(PATIENCE.toMillis()));
+
+        assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();
+    }
+
+    @Test
+    void aMessageThatExpiresOnTheWayReachesTheExpiryQueue() throws Exception {
+        set(local, "expiry.queue", name + ".expired");
+        send(1);
+        atRemote.always("receive", receive -> {
+            Message message = (Message) receive.call();
+            if (message != null) message.setJMSExpiration(1);
+            return message;
+        });
+        here.createConsumer(queue);
+
+        start();
+
+        assertThat(here.createConsumer(here.createQueue(name + ".expired")).receive(PATIENCE.toMillis()))
+                .isNotNull();
+    }
+
+    @Test
+    void objectsAndOversizedMessagesGoToTheRejectedQueue() throws Exception {
+        there.createProducer()
+                .send(queue, "a")
+                .send(queue, new UUID(1, 2))
+                .send(queue, new byte[2 << 20])
+                .send(queue, "b");
+
+        Bridge bridge = start(new BridgeConfig.Route(true, Address.parse(name), Address.parse(name + ".rejected")));
+
+        assertDrainedTo(List.of("a", "b"));
+        awaitStatus(bridge, status -> status.moved() == 2 && status.rejected() == 2);
+        assertThat(remote.unsettled(name + ".rejected")).isEqualTo(2);
+    }
+
+    @Test
+    void withoutARejectedQueueTheRouteStopsAtTheMessage() throws Exception {
+        Message object = there.createObjectMessage(new UUID(1, 2));
+        there.createProducer().send(queue, "a").send(queue, object).send(queue, "b");
+
+        Bridge bridge = start();
+
+        assertThat(awaitStatus(bridge, status -> status.state() == State.STOPPED)
+                        .reason())
+                .contains(object.getJMSMessageID(), "trustedPackages");
+        assertThat(texts(here)).containsExactly("a");
+        assertThat(remote.unsettled(name)).isEqualTo(2);
+        assertThat(bridge.isFinished()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"receive", "commit"})
+    void aRouteStopsBeforeItExhaustsTheDeliveryAttempts(String failing) throws Exception {
+        send(1);
+        atRemote.always(failing, BridgeTest::fail);
+
+        awaitStatus(start(), status -> status.state() == State.STOPPED);
+
+        assertThat(remote.unsettled(name)).isEqualTo(1);
+    }
+
+    @Test
+    void aStandbyContinuesTheSubscriptionOfATopic() {
+        var route = new BridgeConfig.Route(true, new Address(true, name), null);
+        JMSConsumer subscriber = here.createConsumer(here.createTopic(name));
+        Bridge active = start(route);
+        awaitStatus(active, status -> status.state() == State.RUNNING);
+        awaitStatus(start(route), status -> status.state() == State.STANDBY);
+
+        active.close();
+        there.createProducer().send(there.createTopic(name), "price");
+
+        assertThat(subscriber.receiveBody(String.class, PATIENCE.toMillis())).isEqualTo("price");
+    }
+
+    @Test
+    void twoBridgesCannotFormALoop() {
+        awaitStatus(start(), status -> status.state() == State.RUNNING);
+        awaitStatus(
+                start(new BridgeConfig.Route(false, Address.parse(name), null)),
+                status -> status.state() == State.STANDBY);
+    }
+
+    @Test
+    void aSourceThatOnlySeemsEmptyIsNotIdle() throws Exception {
+        untilIdle = Duration.ZERO;
+        atRemote.once("createConsumer", first -> {
+            atRemote.always("createConsumer", BridgeTest::fail);
+            return first.call();
+        });
+
+        Bridge bridge = start();
+
+        awaitStatus(bridge, status -> status.state() == State.WAITING);
+        assertThat(bridge.isFinished()).isFalse();
+    }
+
+    @Test
+    void anIdleBridgeFinishesAndItsMetricsAreDocumented() throws Exception {
+        untilIdle = Duration.ZERO;
+        send(3);
+
+        Bridge bridge = start();
+
+        awaitStatus(bridge, status -> status.moved() == 3);
+        until(bridge::isFinished);
+        try (ProbeServer server = new ProbeServer("127.0.0.1", 0, BridgePages.of(bridge))) {
+            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/metrics"))
+                    .build();
+            String metrics = AdministeredBroker.HTTP
+                    .send(request, HttpResponse.BodyHandlers.ofString())
+                    .body();
+            assertThat(metrics).contains("larchmq_bridge_moved_total{route=\"in queue://" + name + "\"} 3");
+            assertThat(Files.readString(Path.of("../docs/migrate/bridge.md")))
+                    .contains(Pattern.compile("larchmq_\\w+")
+                            .matcher(metrics)
+                            .results()
+                            .map(MatchResult::group)
+                            .toList());
+        }
+    }
+
+    private static Object withOneId(Callable<Object> receive) throws Exception {
+        Message message = (Message) receive.call();
+        if (message != null) message.setJMSMessageID("ID:same");
+        return message;
+    }
+
+    private static Object fail(Callable<Object> skipped) throws JMSException {
+        throw new JMSException("connection lost");
+    }
+
+    private static ConnectionFactory factory(AdministeredBroker broker) {
+        return new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port());
+    }
+
+    private Bridge start() {
+        return start(new BridgeConfig.Route(true, Address.parse(name), null));
+    }
+
+    private Bridge start(BridgeConfig.Route route) {
+        var brokers = new Brokers(
+                atRemote.of(factory(remote)),
+                atLocal.of(factory(ours)),
+                getClass().getClassLoader(),
+                new TrustedObjects(trusted),
+                true);
+        Bridge bridge = new Bridge(List.of(route), brokers, new Bridge.Options("test", untilIdle));
+        bridges.add(bridge);
+        bridge.start();
+        return bridge;
+    }
+
+    private void set(AdministeredBroker broker, String setting, String value) {
+        AdministeredBroker.Ran ran = broker.larchmq("destination", "set", "queue://" + name, setting, value);
+        assertThat(ran.exitCode()).as(ran.err()).isZero();
+    }
+
+    private List<String> send(int count) {
+        List<String> texts =
+                IntStream.range(0, count).mapToObj(i -> "order " + i).toList();
+        for (String text : texts) there.createProducer().send(queue, text);
+        return texts;
+    }
+
+    private void assertDrainedTo(List<String> expected) throws JMSException {
+        until(() -> remote.unsettled(name) == 0);
+        assertThat(texts(here)).isEqualTo(expected);
+    }
+
+    private List<String> texts(JMSContext context) throws JMSException {
+        List<String> texts = new ArrayList<>();
+        for (Enumeration<?> all = context.createBrowser(queue).getEnumeration(); all.hasMoreElements(); )
+            texts.add(((TextMessage) all.nextElement()).getText());
+        return texts;
+    }
+
+    private static RouteStatus awaitStatus(Bridge bridge, Predicate<RouteStatus> condition) {
+        return await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> bridge.status().get(0), condition);
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(condition);
+    }
+}
