@@ -1,11 +1,13 @@
 package org.larchmq.jms;
 
+import java.util.Objects;
 import org.larchmq.wire.Protocol;
 import org.larchmq.wire.Release;
 
 /**
  * Compares this jar with the one of the protocol (larchmq-wire) when they are loaded. Jars of two releases on one class
- * path would fail anywhere, with errors that say nothing of the cause.
+ * path would fail anywhere, with errors that say nothing of the cause. So would the jakarta and javax variants of this
+ * jar, whose classes have the same names.
  */
 final class Releases {
     /** What the compiler has put in here. */
@@ -18,7 +20,7 @@ final class Releases {
     /**
      * Returns what it is given.
      *
-     * @throws IllegalStateException when the jars are of different releases
+     * @throws IllegalStateException when the jars are of different releases, or both variants are present
      */
     static <T> T checked(T any) {
         if (MISMATCH != null) throw new IllegalStateException(MISMATCH);
@@ -26,10 +28,22 @@ final class Releases {
     }
 
     private static String mismatch() {
+        String jakarta = marker("jakarta");
+        String javax = marker("javax");
+        if (jakarta != null && javax != null) {
+            return "both variants of the LarchMQ client are on the class path: larchmq-jms-provider (" + jakarta
+                    + ") and larchmq-jms-provider-javax (" + javax + "). Remedy: keep only larchmq-jms-provider-javax"
+                    + " if the application imports javax.jms, and otherwise only larchmq-jms-provider";
+        }
         String loaded = loaded();
         if (loaded.equals(COMPILED_WITH)) return null;
         return "the client's jars are from different releases: larchmq-jms-provider is " + COMPILED_WITH
                 + ", larchmq-wire is " + loaded + "; put jars of one release on the class path";
+    }
+
+    /** Returns the location, or null. The two files have different names, so a merged jar keeps both. */
+    private static String marker(String variant) {
+        return Objects.toString(Releases.class.getResource("/META-INF/larchmq/" + variant + ".variant"), null);
     }
 
     private static String loaded() {

@@ -8,19 +8,22 @@ import org.larchmq.jms.internal.link.Version;
 
 /** Names the provider, its version, and the version of the specification that it implements. */
 final class LarchMetaData implements ConnectionMetaData {
+    /** The javax variant of the client is generated from this source. */
+    private static final boolean IS_JAVAX = ConnectionMetaData.class.getName().startsWith("javax.");
+
     @Override
     public String getJMSVersion() {
-        return "3.1";
+        return getJMSMajorVersion() + "." + getJMSMinorVersion();
     }
 
     @Override
     public int getJMSMajorVersion() {
-        return 3;
+        return IS_JAVAX ? 2 : 3;
     }
 
     @Override
     public int getJMSMinorVersion() {
-        return 1;
+        return IS_JAVAX ? 0 : 1;
     }
 
     @Override
