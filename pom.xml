@@ -32,6 +32,9 @@
     <module>embedded</module>
     <module>spring-boot-starter</module>
     <module>ra-adapter</module>
+    <module>javax</module>
+    <module>javax/jms-provider</module>
+    <module>javax/ra-adapter</module>
     <module>server</module>
     <module>samples</module>
     <module>samples/order-service</module>
@@ -63,12 +66,17 @@
     <!-- each module has its own -->
     <automatic.module.name>org.larchmq</automatic.module.name>
 
+    <jms-api.version>3.1.0</jms-api.version>
+    <jms-api-javax.version>2.0.3</jms-api-javax.version>
+    <resource-api.version>2.1.0</resource-api.version>
+    <transaction-api.version>2.0.1</transaction-api.version>
     <netty.version>4.2.22.Final</netty.version>
     <protonj2.version>1.5.0</protonj2.version>
     <protobuf.version>4.36.2</protobuf.version>
     <qpid-jms.version>2.10.0</qpid-jms.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
+    <spring-tx.version>6.2.19</spring-tx.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <junit.version>5.14.4</junit.version>
@@ -97,8 +105,8 @@
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-server</artifactId><version>${project.version}</version></dependency>
 
-      <dependency><groupId>jakarta.jms</groupId><artifactId>jakarta.jms-api</artifactId><version>3.1.0</version></dependency>
-      <dependency><groupId>jakarta.resource</groupId><artifactId>jakarta.resource-api</artifactId><version>2.1.0</version></dependency>
+      <dependency><groupId>jakarta.jms</groupId><artifactId>jakarta.jms-api</artifactId><version>${jms-api.version}</version></dependency>
+      <dependency><groupId>jakarta.resource</groupId><artifactId>jakarta.resource-api</artifactId><version>${resource-api.version}</version></dependency>
       <!-- what its object store on plain files needs, without the stores in caches and databases -->
       <dependency>
         <groupId>org.jboss.narayana.jta</groupId><artifactId>narayana-jta</artifactId><version>7.3.4.Final</version>
@@ -109,7 +117,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>jakarta.transaction</groupId><artifactId>jakarta.transaction-api</artifactId><version>2.0.1</version>
+        <groupId>jakarta.transaction</groupId><artifactId>jakarta.transaction-api</artifactId><version>${transaction-api.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>3.6.3.Final</version></dependency>
@@ -305,6 +313,15 @@
       <!-- mvn -Pservers verify: the resource adapter in real application servers, which Maven fetches (735 MB) -->
       <id>servers</id>
       <modules><module>ra-adapter/servers</module></modules>
+    </profile>
+    <profile>
+      <!-- for .ci/soak.d/javax: the conformance suite on the javax client, and its adapter in WildFly 26 -->
+      <id>javax</id>
+      <modules>
+        <module>javax/conformance</module>
+        <module>javax/order-service</module>
+        <module>javax/servers</module>
+      </modules>
     </profile>
     <profile>
       <!-- for bench/peerbench/run: the comparison with other brokers -->

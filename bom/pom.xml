@@ -31,6 +31,8 @@
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-ra-adapter</artifactId><version>${project.version}</version><type>rar</type></dependency>
+      <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider-javax</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-ra-adapter-javax</artifactId><version>${project.version}</version><type>rar</type></dependency>
     </dependencies>
   </dependencyManagement>
 

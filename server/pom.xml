@@ -48,6 +48,11 @@
       <groupId>org.larchmq</groupId><artifactId>larchmq-order-service</artifactId><version>${project.version}</version><type>war</type><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- also builds the jar for client-javax/ first, which must not be on any class path of this module -->
+    <dependency>
+      <groupId>org.larchmq</groupId><artifactId>larchmq-ra-adapter-javax</artifactId><version>${project.version}</version><type>rar</type><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- for client/compression/, where export and sql find them too -->
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>provided</scope></dependency>
@@ -126,6 +131,18 @@
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version></artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/larchmq/samples</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- cannot be a dependency, because it has the coordinates of the Jakarta API -->
+            <id>api-of-the-javax-client</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>jakarta.jms</groupId><artifactId>jakarta.jms-api</artifactId><version>${jms-api-javax.version}</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${distribution}/client-javax</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -69,6 +69,11 @@
     <file><source>../CHANGELOG.md</source><outputDirectory>.</outputDirectory></file>
     <file><source>../CONTRIBUTING.md</source><outputDirectory>.</outputDirectory></file>
     <file><source>../SECURITY.md</source><outputDirectory>.</outputDirectory></file>
+    <file>
+      <source>../javax/jms-provider/target/larchmq-jms-provider-javax-${project.version}.jar</source>
+      <outputDirectory>client-javax</outputDirectory>
+    </file>
+    <file><source>../javax/ra-adapter/target/larchmq-javax.rar</source><outputDirectory>application-servers</outputDirectory></file>
   </files>
   <dependencySets>
     <!-- the broker and its command line -->
@@ -101,6 +106,15 @@
         <include>org.larchmq:larchmq-jms-provider</include>
         <include>org.larchmq:larchmq-wire</include>
         <include>jakarta.jms:jakarta.jms-api</include>
+        <include>org.slf4j:slf4j-api</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>client-javax</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.larchmq:larchmq-wire</include>
         <include>org.slf4j:slf4j-api</include>
       </includes>
     </dependencySet>

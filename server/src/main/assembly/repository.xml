@@ -1,4 +1,4 @@
-<!-- Ant: lays out the artifacts of bom/pom.xml, and their parent POM, as a Maven repository. -->
+<!-- Ant: lays out the artifacts of bom/pom.xml, and their parent POMs, as a Maven repository. -->
 <project name="repository" default="repository">
   <macrodef name="publish">
     <attribute name="artifact"/>
@@ -11,11 +11,12 @@
 
   <macrodef name="module">
     <attribute name="name"/>
+    <attribute name="directory" default="@{name}"/>
     <attribute name="file" default="larchmq-@{name}-${version}.jar"/>
     <attribute name="type" default="jar"/>
     <sequential>
-      <publish artifact="larchmq-@{name}" file="@{name}/pom.xml" type="pom"/>
-      <publish artifact="larchmq-@{name}" file="@{name}/target/@{file}" type="@{type}"/>
+      <publish artifact="larchmq-@{name}" file="@{directory}/pom.xml" type="pom"/>
+      <publish artifact="larchmq-@{name}" file="@{directory}/target/@{file}" type="@{type}"/>
     </sequential>
   </macrodef>
 
@@ -35,6 +36,9 @@
     <module name="cluster"/>
     <module name="broker"/>
     <module name="ra-adapter" file="larchmq.rar" type="rar"/>
+    <publish artifact="larchmq-javax" file="javax/pom.xml" type="pom"/>
+    <module name="jms-provider-javax" directory="javax/jms-provider"/>
+    <module name="ra-adapter-javax" directory="javax/ra-adapter" file="larchmq-javax.rar" type="rar"/>
     <checksum algorithm="SHA-1" fileext=".sha1">
       <fileset dir="${repository}" excludes="**/*.sha1"/>
     </checksum>

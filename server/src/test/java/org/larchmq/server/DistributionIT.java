@@ -64,6 +64,7 @@ class DistributionIT {
         assertThat(namesIn("application-servers"))
                 .containsExactlyInAnyOrder(
                         "larchmq.rar",
+                        "larchmq-javax.rar",
                         "order-service.war",
                         "wildfly.cli",
                         "ironjacamar.xml",

@@ -55,7 +55,7 @@ class UnpackedDistributionIT {
         List<String> artifacts = neededBy("larchmq-bom");
         assertThat(artifacts).contains("larchmq-jms-provider", "larchmq-embedded", "larchmq-spring-boot-starter");
         assertThat(artifacts).allSatisfy(artifact -> {
-            assertThat(published(artifact, artifact.equals("larchmq-ra-adapter") ? "rar" : "jar"))
+            assertThat(published(artifact, artifact.startsWith("larchmq-ra-adapter") ? "rar" : "jar"))
                     .isNotEmptyFile();
             assertThat(neededBy(artifact))
                     .isNotEmpty()

@@ -121,6 +121,7 @@ class SpringTransactionsTest extends AgainstBroker {
 
     /** That is how a method with the propagation NESTED fails. */
     @Test
+    @Tag("spring-savepoints")
     void aRollbackToASavepointLeavesTheMessagesBeforeItUndecided() throws JMSException {
         Queue queue = newQueue();
         HalfMessage undone = prepare(queue, "undone");
