@@ -202,7 +202,7 @@ public final class Changes {
     /** Sends an encoded message to a destination that exists, within the limits that hold for clients. */
     public CompletableFuture<Answer> send(boolean isTopic, String name, MessageRef message) {
         return errand(errand -> {
-            ownership.requireOwner(name, message);
+            ownership.requireOwner(isTopic, name, message);
             Destination destination = Listings.find(state, isTopic, name);
             BrokerSession session = door.open(Errand.login(), errand);
             try {

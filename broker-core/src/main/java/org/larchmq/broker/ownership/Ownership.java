@@ -180,10 +180,12 @@ public final class Ownership {
     }
 
     /** Throws STALE_ROUTE unless this shard takes the message now. */
-    public void requireOwner(String name, MessageRef message) {
+    public void requireOwner(boolean isTopic, String name, MessageRef message) {
         if (!isSharded()) return;
         Route route = routes.route(name);
-        if (route.slotOf(self(), 0) < 0 || !ownsGroup(route, message)) throw misrouted(name, route.finalOwners());
+        boolean takesGroup = ownsGroup(route, message)
+                || policy.of(isTopic, name, DestinationSettings.ORDERING) == DestinationSettings.Ordering.NONE;
+        if (route.slotOf(self(), 0) < 0 || !takesGroup) throw misrouted(name, route.finalOwners());
     }
 
     /** False if the message belongs to a group that this shard does not take now. */

@@ -251,7 +251,7 @@ public final class MessageImporter {
                 && (message.trail() != null || ownership.routes().localQueues().contains(message.name()));
         boolean isOfGroup = message.isTopic() && GroupTopicNames.isGroupTopic(message.name());
         if (!isDeadLetter && !isOfGroup && !message.namesHolders())
-            ownership.requireOwner(message.name(), message.content());
+            ownership.requireOwner(message.isTopic(), message.name(), message.content());
         else
             ownership.requireStorable(
                     message.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE, message.name());
