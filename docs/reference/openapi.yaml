@@ -3625,7 +3625,7 @@ paths:
                   type: string
                   maxLength: 32
                 force:
-                  description: Replace main although some shards cannot be asked for newer metadata, or a backlog conflicts.
+                  description: Replace main although some shards cannot be asked for newer metadata, or that lacks its subscriptions.
                   type: boolean
   /api/v1/placement/list:
     get:

@@ -204,8 +204,9 @@ public final class ShardLink extends SimpleChannelInboundHandler<ByteBuf> {
     private void readAnnouncement(ByteReader in) {
         String otherCluster = Card.text(in);
         if (!otherCluster.equals(clusterName)) {
-            refused("the broker at " + dialed + " belongs to cluster '" + otherCluster + "', not '" + clusterName
-                    + "'. Remedy: give all brokers the same --cluster, and seeds of that cluster");
+            refused(
+                    "the broker at " + dialed + " belongs to cluster '" + otherCluster + "', not '" + clusterName
+                            + "'. Remedy: unless one is a rehearsed restore, give all brokers the same --cluster, and seeds of that cluster");
             return;
         }
         Registration registration = Registration.decode(in);

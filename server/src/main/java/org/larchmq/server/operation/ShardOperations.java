@@ -56,7 +56,8 @@ public final class ShardOperations {
     private static final Parameter<Boolean> ABANDON =
             Parameter.flag("force", "Abandon the data of an unreachable shard whose drain has been started.");
     private static final Parameter<Boolean> WITHOUT_ALL = Parameter.flag(
-            "force", "Replace main although some shards cannot be asked for newer metadata, or a backlog conflicts.");
+            "force",
+            "Replace main although some shards cannot be asked for newer metadata, or that lacks its subscriptions.");
 
     /** How a rule spreads its destinations. */
     public enum Spread {
