@@ -66,6 +66,7 @@ final class PartitionHolds {
 
     /** Returns the selectors whose consumers may read a held queue. One rule covers a queue, so one change holds it. */
     Set<String> releasedSelectors(Subscription queue, Set<String> selectors) {
+        if (queue.destination().isTopic()) return Set.of(); // the old owners search only queues
         for (IncomingChange change : changes.values())
             if (change.concerns(queue) && change.giversOf(queue).stream().noneMatch(this::hasLateBatchFor))
                 return change.selectorsOf(queue).among(selectors);

@@ -8,9 +8,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.message.DestinationKind;
 
 /** The queue "replies" passes from b to main while b still has messages. */
 class SelectorReleasesTest extends ShardScenario {
@@ -96,5 +98,33 @@ class SelectorReleasesTest extends ShardScenario {
         store("main", QUEUE, "replies", reply("new"));
         shards.advance(1_000);
         assertThat(consumer.deliveries).isEmpty();
+    }
+
+    @Test
+    void selectiveConsumerOfASubscriptionQueueWaitsForTheOldOwner() {
+        define("replies", "");
+        store("b", DestinationKind.TOPIC, "replies", reply("a").key("g"));
+        place("replies", "main");
+        store("main", DestinationKind.TOPIC, "replies", reply("a").key("g"));
+        SimulatedClient consumer = selectFromSubscription("main");
+        assertThat(consumer.deliveries).isEmpty();
+
+        SimulatedClient old = selectFromSubscription("b");
+        ask(then -> old.acknowledge(true, then, new long[] {1, 1, 1}));
+        shards.advance(2_000);
+        assertThat(consumer.deliveries).hasSize(1);
+    }
+
+    private SimulatedClient selectFromSubscription(String shard) {
+        SimulatedClient client = connect(shard);
+        var request = new ConsumerRequest(
+                1,
+                new ConsumerRequest.Source(DestinationKind.TOPIC, "replies", "request = 'a'"),
+                ConsumerRequest.Terms.ofQueue("audit"),
+                ConsumerRequest.Handling.ACKNOWLEDGED,
+                new ConsumerRequest.Credit(10, Integer.MAX_VALUE));
+        ask(then -> client.session.consume(client.request(then), request));
+        shards.advance(1_000);
+        return client;
     }
 }
