@@ -245,6 +245,17 @@ class ActiveMqNamesTest {
         assertThatThrownBy(() -> consumer(literal, B, null)).hasMessageContaining("names=activemq");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"native", "amqp"})
+    void producerWithoutADestinationReadsNamesToo(String protocol) throws Exception {
+        start(SETTINGS);
+        JMSContext context = context(protocol);
+        context.createProducer().send(context.createQueue("a::a"), "1");
+        awaitBacklog("a", 1);
+        assertThatThrownBy(() -> context.createProducer().send(context.createQueue(A), "1"))
+                .hasMessageContaining("send to the topic");
+    }
+
     @Test
     void jndiFileNeedsOnlyTheOption() throws Exception {
         start();

@@ -166,7 +166,7 @@ public final class LarchProducer implements QueueSender, TopicPublisher {
         if (destination != null) {
             throw new UnsupportedOperationException("this producer sends to " + destination + " only");
         }
-        return ConsumerRequest.own(to);
+        return session.connection().names().target(to);
     }
 
     @Override
