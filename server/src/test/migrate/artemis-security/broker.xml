@@ -6,7 +6,6 @@
       <acceptor name="main">tcp://127.0.0.1:${broker.port:61616}?protocols=CORE</acceptor>
     </acceptors>
     <security-settings>
-      <role-mapping from="finance" to="accounting"/>
       <security-setting match="#">
         <permission type="send" roles="admin,apps"/>
         <permission type="consume" roles="admin, apps"/>
@@ -43,6 +42,7 @@
         <permission type="createDurableQueue" roles="apps"/>
         <permission type="deleteDurableQueue" roles="apps"/>
       </security-setting>
+      <role-mapping from="finance" to="accounting"/>
     </security-settings>
     <addresses>
       <address name="orders"><anycast><queue name="orders"/></anycast></address>

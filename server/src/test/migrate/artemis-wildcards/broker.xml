@@ -22,6 +22,7 @@
       <security-setting match="public/#">
         <permission type="send" roles="apps"/>
         <permission type="browse" roles="visitors,apps,control"/>
+        <permission type="consume" roles="visitors,apps"/>
       </security-setting>
     </security-settings>
     <address-settings>

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -34,7 +33,7 @@ final class Accounts {
 
     private final Map<String, Map<String, Set<Permission>>> grants = new TreeMap<>();
     private final Map<String, Login> logins = new TreeMap<>();
-    private final Set<String> guestRoles = new TreeSet<>();
+    private final Map<String, Item> guestRoles = new TreeMap<>();
     private boolean isAnonymous;
     private boolean isUnsecured;
     private boolean isWithheld;
@@ -63,7 +62,7 @@ final class Accounts {
 
     void allowGuests(Set<String> roles, Item source) {
         isAnonymous = true;
-        guestRoles.addAll(roles);
+        for (String role : roles) guestRoles.put(role, source);
         source.translated("Guests become anonymous clients, and their permissions go to the role 'everybody'."
                 + " A wrong password is refused instead of making a guest.");
     }
@@ -135,9 +134,7 @@ final class Accounts {
     AccessRules build(Item broker) {
         if (isUnsecured()) return AccessRules.FRESH;
         if (isWithheld) grants.clear();
-        for (String role : guestRoles)
-            grants.getOrDefault(newName(role), Map.of())
-                    .forEach((pattern, given) -> add(Role.EVERYBODY, pattern, given));
+        guestRoles.forEach(this::grantToGuests);
         Map<String, List<Role>> roles = new TreeMap<>();
         grants.forEach((name, given) -> roles.put(name, split(name, merged(given), broker)));
         try {
@@ -149,6 +146,32 @@ final class Accounts {
         } catch (IllegalArgumentException e) {
             throw broker.invalid("cannot be translated: " + e.getMessage());
         }
+    }
+
+    /** The only role of anonymous clients also applies to all users, so it gets only what each of them has. */
+    private void grantToGuests(String role, Item source) {
+        grants.getOrDefault(newName(role), Map.of()).forEach((pattern, given) -> {
+            List<String> omitted = new ArrayList<>();
+            for (Permission permission : given) {
+                if (logins.values().stream().allMatch(login -> has(login, permission, pattern)))
+                    add(Role.EVERYBODY, pattern, Set.of(permission));
+                else omitted.add(permission.toString());
+            }
+            if (omitted.isEmpty()) return;
+            source.unsupported(
+                    "A permission of guests is left out if some user lacks it, because all users would get it too.");
+            source.unsupported("To accept that, run `larchmq permission grant everybody " + String.join(",", omitted)
+                    + " " + Quoting.shell(pattern) + "`.");
+        });
+    }
+
+    private boolean has(Login login, Permission permission, String pattern) {
+        String[] wanted = pattern.split("://", 2);
+        return Stream.concat(login.roles().stream(), Stream.of(EVERYONE))
+                .flatMap(role -> grants.getOrDefault(newName(role), Map.of()).entrySet().stream())
+                .filter(grant -> grant.getValue().contains(permission))
+                .map(grant -> grant.getKey().split("://", 2))
+                .anyMatch(own -> own[0].equals(wanted[0]) && NameSet.of(own[1]).covers(NameSet.of(wanted[1])));
     }
 
     private static User withRoles(Login login, Map<String, List<Role>> roles) {

@@ -33,7 +33,8 @@ final class ArtemisBroker {
             quotas(core, plan.accounts());
         } else {
             plan.accounts().disableSecurity();
-            core.find("security-settings").ifPresent(item -> item.unnecessary("Security is disabled."));
+            for (String name : List.of("security-settings", "resource-limit-settings"))
+                core.find(name).ifPresent(item -> item.unnecessary("Security is disabled."));
         }
     }
 

@@ -27,20 +27,34 @@ record ClassicEntry(Kind kind, NameSet names, String text, Item element) {
         return entries;
     }
 
-    /** Returns the entry that Classic applies: the narrowest, and of overlapping ones the first in alphabetical order. */
+    /** Returns the entry that Classic applies to some names, and reports if its choice is undefined. */
     static Optional<Item> best(List<ClassicEntry> entries, Kind kind, NameSet names) {
         List<ClassicEntry> matching = entries.stream()
                 .filter(each -> each.kind == kind && each.names.covers(names))
                 .toList();
         return matching.stream()
-                .filter(each -> matching.stream()
-                        .noneMatch(other -> each.names.covers(other.names) && !other.names.equals(each.names)))
-                .reduce((first, second) -> {
-                    if (first.text.equals(second.text) && !first.element.equals(second.element))
-                        second.element.unsupported("Classic does not define whether this or " + first.element.place()
-                                + " applies. The latter is used.");
-                    return first.text.compareTo(second.text) <= 0 ? first : second;
-                })
-                .map(ClassicEntry::element);
+                .reduce((first, second) -> second.outranks(first) ? second : first)
+                .map(best -> {
+                    for (ClassicEntry other : matching) {
+                        if (!other.element.equals(best.element) && !best.outranks(other))
+                            other.element
+                                    .require("@" + kind.word())
+                                    .unsupported("Classic does not define whether this or " + best.element.place()
+                                            + " applies where both match. The latter is used.");
+                    }
+                    return best.element;
+                });
+    }
+
+    /** An exact name comes first, then a pattern whose text the other one matches, and otherwise the first in ASCII order. */
+    private boolean outranks(ClassicEntry other) {
+        if (names.isLiteral() || other.names.isLiteral()) return !other.names.isLiteral();
+        return !matchesTextOf(other) && (other.matchesTextOf(this) || text.compareTo(other.text) < 0);
+    }
+
+    /** The other's {@code >} counts as a literal word. Its {@code *} matches any word if this pattern ends with {@code >}. */
+    private boolean matchesTextOf(ClassicEntry other) {
+        NameSet asName = new NameSet(List.of(other.text.split("\\.", -1)), false);
+        return names.isOpen() ? names.intersect(asName).isPresent() : names.covers(asName);
     }
 }

@@ -17,7 +17,7 @@ final class ClassicSecurity {
     private static final String UNRELATED_PLUGINS =
             "(redelivery|loggingBroker|timeStampingBroker|statisticsBroker|discardingDLQBroker"
                     + "|runtimeConfiguration|forcePersistencyModeBroker|traceBrokerPath|connectionDotFile|destinationDotFile|destinations"
-                    + "|virtualSelectorCache|udpTraceBroker|multicastTraceBroker)Plugin|xi:include";
+                    + "|virtualSelectorCacheBroker|udpTraceBroker|multicastTraceBroker)Plugin|xi:include";
     private static final NameSet VIRTUAL_TOPICS = NameSet.of("VirtualTopic.#");
     private static final List<String> CONSUMER_PREFIX = List.of("Consumer", "*");
 

@@ -125,6 +125,10 @@ final class JaasLogins {
     }
 
     private static String option(Item module, String name, String fallback) {
-        return module.find(name).map(option -> option.translated().value()).orElse(fallback);
+        return module.children().stream()
+                .filter(option -> option.name().equals(name))
+                .reduce((earlier, later) -> later)
+                .map(option -> option.translated().value())
+                .orElse(fallback);
     }
 }

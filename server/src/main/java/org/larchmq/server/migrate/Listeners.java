@@ -90,7 +90,10 @@ final class Listeners {
                 String[] parts = parameter.strip().split("=", 2);
                 if (parts.length == 2)
                     item.add(item.line(), "?" + parts[0].replaceFirst("^transport\\.", ""), parts[1]);
-                else if (!parameter.isBlank()) item.add(item.line(), "?", ""); // it may be the rest of a password
+                else if (!parameter.isBlank())
+                    item.add(item.line(), "?", "")
+                            .unnecessary(
+                                    "A parameter without a value has no effect."); // it may be the rest of a password
             }
         }
         return url;

@@ -6,8 +6,10 @@ import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.server.config.ConfigException;
 
@@ -59,9 +61,11 @@ final class LoginFile {
         String flags = "required, requisite, sufficient or optional";
         module.append(word(flags).toLowerCase(Locale.ROOT));
         if (!module.raw().matches("required|requisite|sufficient|optional")) throw expected(flags);
+        Map<String, Item> options = new HashMap<>();
         while (!accept(';')) {
             Item option = item(module, "@", "an option or ';'");
-            if (!module.require(option.name()).equals(option)) throw expected("each option only once");
+            Item earlier = options.put(option.name(), option);
+            if (earlier != null) earlier.unnecessary("Line " + option.line() + " replaces it.");
             expect('=');
             option.append(word("a value"));
         }

@@ -47,7 +47,8 @@ class MigratedSecurityTest {
         "com.example.Ldap required;, false",
         "com.example.Ldap sufficient;, true",
         "org.apache.activemq.jaas.GuestLoginModule sufficient;, false",
-        "org.apache.activemq.jaas.GuestLoginModule sufficient credentialsInvalidate=true;, true"
+        "org.apache.activemq.jaas.GuestLoginModule sufficient credentialsInvalidate=true;, true",
+        "org.apache.activemq.jaas.GuestLoginModule sufficient credentialsInvalidate=true credentialsInvalidate=false;, false"
     })
     void followsTheChainOfLoginModules(String earlierModule, boolean keepsRole) throws IOException {
         assertThat(sends(artemis(earlierModule, setting("#", "send"), ""), "orders"))
