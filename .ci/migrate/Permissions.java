@@ -17,13 +17,16 @@ class Permissions {
         for (String line : new BufferedReader(new InputStreamReader(System.in)).lines().toList()) {
             String[] words = line.split(" ");
             String user = words[0];
+            boolean isConnected = false;
             try (Connection connection = user.equals("-") ? factory.createConnection() : factory.createConnection(user, "secret-" + user)) {
                 connection.setClientID("probe-" + System.nanoTime());
                 connection.start();
+                isConnected = true;
                 attempt(connection.createSession(false, Session.AUTO_ACKNOWLEDGE), words[1], words[2]);
                 System.out.println(line);
             } catch (JMSException e) {
-                if (!(e + " " + e.getCause()).matches(REFUSAL)) {
+                // Classic can close the socket before its client has read why a login was refused.
+                if ((isConnected || !user.equals("-")) && !(e + " " + e.getCause()).matches(REFUSAL)) {
                     System.err.println(line + " failed for another reason: " + e);
                     System.exit(1);
                 }
