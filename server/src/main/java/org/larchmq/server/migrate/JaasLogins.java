@@ -95,7 +95,11 @@ final class JaasLogins {
 
     private Check properties(Item module) {
         Map<String, Item> passwords = entries(module, "user");
-        users.addAll(passwords.values());
+        for (Item user : passwords.values()) {
+            if (user.raw().isEmpty())
+                user.unsupported("A user without a password is left out. Use `larchmq user add`.");
+            else users.add(user);
+        }
         Map<String, Set<String>> roles = new HashMap<>();
         entries(module, roleWord()).forEach((role, members) -> {
             for (String member : members.translated().raw().split(",", -1)) {
@@ -103,6 +107,9 @@ final class JaasLogins {
                 if (!passwords.containsKey(member) && passwords.containsKey(member.strip()))
                     members.unsupported("The old broker takes the spaces around '" + member.strip()
                             + "' as part of the name, so that user does not get the role. Remove them if it should.");
+                else if (!member.isEmpty() && !passwords.containsKey(member))
+                    members.unsupported(
+                            "'" + member + "' is not in this module's user file, and does not get the role.");
             }
         });
         return user -> user == null

@@ -16,7 +16,7 @@ import org.larchmq.server.config.ConfigException;
 final class PropertiesFile {
     private PropertiesFile() {}
 
-    /** Returns the entries by key, without those that have no value. */
+    /** Returns the entries by key. */
     static Map<String, Item> read(Sources sources, Path file) {
         Item root = sources.newRoot(file);
         Map<String, Item> entries = new LinkedHashMap<>();
@@ -36,8 +36,7 @@ final class PropertiesFile {
                 if (earlier != null) earlier.unnecessary("Line " + first + " replaces it.");
                 String value = parsed.getProperty(key, "");
                 // A word on a line of its own may be a wrapped password, so it is not named.
-                if (value.isEmpty()) root.add(first, "entry", "").unsupported("It has no value, and is left out.");
-                else entries.put(key, root.add(first, key, value));
+                entries.put(key, root.add(first, value.isEmpty() ? "entry" : key, value));
             }
         }
         return entries;

@@ -132,6 +132,28 @@ class MigrationInputTest {
     }
 
     @Test
+    void readsAnEmptyPlaceholderValueFromADirectoryWithSpaces() throws IOException {
+        Path copy = Files.createDirectory(directory.resolve("conf (copy 2)"));
+        Files.writeString(copy.resolve("stage.properties"), "prefix=");
+        Migrated migrated = Migrated.ofText(copy, """
+                <beans><property-placeholder location='file:${activemq.conf}/stage.properties'/>
+                <broker><destinations><queue name='${prefix:test.}orders'/></destinations></broker></beans>
+                """);
+
+        assertThat(migrated.read("destinations.sh")).contains("queue://orders");
+    }
+
+    @Test
+    void reportsUnknownMembersButNotStrayPasswords() throws IOException {
+        Migrated.writeLogins(directory, "", "shop");
+        Files.writeString(directory.resolve("user"), "Shop=\nsecret");
+
+        assertThat(Migrated.ofText(directory, "<core/>").read("report.txt"))
+                .contains("'shop' is not in", "user:2")
+                .doesNotContain("secret");
+    }
+
+    @Test
     void replacesNoFile() throws IOException {
         Path file = Files.writeString(directory.resolve("broker.xml"), "<core/>");
         Path edited = Files.writeString(directory.resolve("bridge.yaml"), "edited");
