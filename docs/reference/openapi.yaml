@@ -5074,6 +5074,7 @@ components:
       - expired
       - dropped
       - duplicates
+      - superseded
       properties:
         in:
           type: integer
@@ -5097,6 +5098,9 @@ components:
           type: integer
           format: int64
         duplicates:
+          type: integer
+          format: int64
+        superseded:
           type: integer
           format: int64
     DeadGroup:

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.FanOut;
@@ -52,6 +53,7 @@ public final class Forwarder {
     private final LongSupplier clockMillis;
     private final MessageParts parts = new MessageParts();
     private final Row row = new Row();
+    private Consumer<Trail> missingOrigin = trail -> {};
 
     /** Rejects, with a {@link ProtocolException}, a message that would make a subscription discard messages. */
     public interface CapacityCheck {
@@ -348,6 +350,11 @@ public final class Forwarder {
         return true;
     }
 
+    /** @param restorer may create the deleted origin of a dead letter that is being redriven */
+    public void onMissingOrigin(Consumer<Trail> restorer) {
+        missingOrigin = restorer;
+    }
+
     /** A half message may be given up before its delivery time. */
     private void checkIsDue(MessageRef message) {
         if (message.deliveryTimeMillis() <= clockMillis.getAsLong()) return;
@@ -388,7 +395,8 @@ public final class Forwarder {
                             + "' that dead-lettered the message was not durable, or an import could not identify it;"
                             + " move the message to a queue instead");
         }
-        Destination origin = state.find(trail.originKind().isTopic(), trail.originName());
+        if (origin(trail) == null) missingOrigin.accept(trail);
+        Destination origin = origin(trail);
         if (origin != null) return new Target(origin, 0);
         throw new ProtocolException(
                 ErrorCode.INVALID_DESTINATION,

@@ -62,7 +62,7 @@ final class BranchesByKey {
         StoredMessage message = dispatcher.message();
         try {
             if (!message.loadRow(lane, offset, false)) return 0;
-            int ofRow = message.keyHash(lane, offset, false);
+            int ofRow = dispatcher.feed(subscription).keyed().rowHash(lane, offset, false);
             if (ofRow != RowFlags.KEY_IN_MESSAGE) return ofRow;
             message.load(lane, offset, false);
             return message.keyHash();

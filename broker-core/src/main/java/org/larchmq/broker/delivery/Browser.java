@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.order.Place;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.session.TimeRange;
@@ -33,6 +34,9 @@ public final class Browser {
     private static final int MAX_MESSAGES = 4096;
     private static final int MAX_BYTES = 1 << 20;
 
+    /** In place of a priority: the newer values of a last-value queue, which follow all priorities. */
+    private static final int UPDATES = Destination.PRIORITIES;
+
     /**
      * How far a browser has come: everything of a higher priority, and of this one what is before these offsets.
      *
@@ -48,7 +52,7 @@ public final class Browser {
 
         public Position {
             ends = List.copyOf(ends);
-            boolean isOne = priority >= -1 && priority < Destination.PRIORITIES && nextLogged >= 0 && nextInMemory >= 0;
+            boolean isOne = priority >= -1 && priority <= UPDATES && nextLogged >= 0 && nextInMemory >= 0;
             if (!isOne)
                 throw new IllegalArgumentException(
                         "no position in a queue: " + priority + " " + nextLogged + " " + nextInMemory);
@@ -67,7 +71,8 @@ public final class Browser {
                         Integer.parseInt(place.group(1)), place.group(2).equals("M"), Long.parseLong(place.group(3)));
             String[] parts = text.split("-", -1);
             try {
-                if (parts.length == 3 || parts.length == 3 + 2 * Destination.PRIORITIES) {
+                boolean needsEnds = Integer.parseInt(parts[0]) == UPDATES;
+                if ((parts.length == 3 && !needsEnds) || parts.length == 3 + 2 * Destination.PRIORITIES) {
                     List<Long> ends =
                             Arrays.stream(parts).skip(3).map(Long::valueOf).toList();
                     return new Position(
@@ -109,12 +114,13 @@ public final class Browser {
     private final Selector selector;
     private final Subscription queue;
     private final Dispatcher dispatcher;
-    private final long[] nextLogged = new long[Destination.PRIORITIES];
+    private final long[] nextLogged = new long[UPDATES + 1];
     private final long[] endLogged = new long[Destination.PRIORITIES];
-    private final long[] nextInMemory = new long[Destination.PRIORITIES];
+    private final long[] nextInMemory = new long[UPDATES + 1];
     private final long[] endInMemory = new long[Destination.PRIORITIES];
     private boolean begun;
     private boolean showsExpired;
+    private boolean showsUpdates = true;
     private WaitingMessage shown;
     private TimeRange time = TimeRange.ALL;
     private Position from = Position.BEGIN;
@@ -136,7 +142,13 @@ public final class Browser {
     /** Begins where another one has ended. To be called before {@link #browse}. */
     public void beginAt(Position position) {
         from = position;
+        showsUpdates = false;
         priority = position.priority();
+    }
+
+    /** Ends with the newer values of a last-value queue, as a browser does unless {@link #beginAt} was called. */
+    public void showUpdates() {
+        showsUpdates = true;
     }
 
     /** Shows only messages whose time is in a range. */
@@ -186,15 +198,23 @@ public final class Browser {
      */
     public boolean browse(int messages, int bytes) {
         if (!begun) takeSnapshot();
+        Feed feed = dispatcher.feeds().get(queue);
+        LastValues lastValues = feed != null && showsUpdates ? feed.lastValues() : null;
+        if (lastValues != null && feed.conflate() == Feed.Conflation.UNFINISHED) return true;
         messagesLeft = Math.min(messages, MAX_MESSAGES);
         bytesLeft = Math.min(bytes, MAX_BYTES);
         scansLeft = MAX_SCAN;
         dispatcher.beginSlice();
         try {
             while (priority >= 0) {
-                Lane lane = queue.destination().lane(priority);
-                if (lane != null && !look(lane)) return true;
-                priority--;
+                if (priority == UPDATES) {
+                    if (lastValues != null && !lookAtUpdates(lastValues.index())) return true;
+                    priority = -1;
+                } else {
+                    Lane lane = queue.destination().lane(priority);
+                    if (lane != null && !look(lane)) return true;
+                    priority = priority == 0 ? UPDATES : priority - 1;
+                }
             }
             return false;
         } finally {
@@ -235,13 +255,49 @@ public final class Browser {
             boolean someLogged = nextLogged[priority] < endLogged[priority];
             boolean someInMemory = nextInMemory[priority] < endInMemory[priority];
             if (!someLogged && !someInMemory) return true;
-            if (messagesLeft <= 0 || bytesLeft <= 0 || scansLeft-- <= 0 || !link.isWritable()) return false;
-            if (scansLeft < MAX_SCAN - 1 && dispatcher.isWorkUsedUp()) return false;
-            if (scansLeft % ROWS_AT_ONCE == 0 && dispatcher.isTurnOver()) return false;
+            if (!mayLook()) return false;
             if (someInMemory && !(someLogged && logIsOlder(lane))) {
                 show(lane, nextInMemory[priority]++, true);
             } else show(lane, nextLogged[priority]++, false);
         }
+    }
+
+    private boolean mayLook() {
+        if (messagesLeft <= 0 || bytesLeft <= 0 || scansLeft-- <= 0 || !link.isWritable()) return false;
+        if (scansLeft < MAX_SCAN - 1 && dispatcher.isWorkUsedUp()) return false;
+        return scansLeft % ROWS_AT_ONCE != 0 || !dispatcher.isTurnOver();
+    }
+
+    /**
+     * Shows what has replaced messages of the snapshot, so that no key is missed. The position is the first place of the next key, and
+     * the least place among the messages of that key.
+     */
+    private boolean lookAtUpdates(LastValueIndex index) {
+        if (destination().lanes().stream().allMatch(lane -> lane.visibleEnd() <= endLogged[lane.priority()]))
+            return true;
+        for (var slot = index.slotFrom(nextLogged[UPDATES]); slot != null; slot = index.slotFrom(nextLogged[UPDATES])) {
+            if (!mayLook()) return false;
+            long least = slot.firstPlace() == nextLogged[UPDATES] ? nextInMemory[UPDATES] : 0;
+            long[] places = slot.newest().stream()
+                    .mapToLong(KeyedValue::place)
+                    .filter(place -> place >= least
+                            && !isInSnapshot(place)
+                            && !dispatcher.feed(queue).keyed().isSettled(place))
+                    .sorted()
+                    .toArray();
+            nextLogged[UPDATES] = slot.firstPlace() + (places.length > 1 ? 0 : 1);
+            nextInMemory[UPDATES] = places.length > 1 ? places[1] : 0;
+            if (places.length > 0 && isInSnapshot(slot.firstPlace()))
+                show(
+                        destination().lane(Place.priority(places[0])),
+                        Place.queueOffset(places[0]),
+                        Place.inMemory(places[0]));
+        }
+        return true;
+    }
+
+    private boolean isInSnapshot(long place) {
+        return Place.queueOffset(place) < (Place.inMemory(place) ? endInMemory : endLogged)[Place.priority(place)];
     }
 
     private boolean logIsOlder(Lane lane) {
@@ -262,7 +318,7 @@ public final class Browser {
         if (!showsExpired && message.isExpired(dispatcher.clock())) return;
         if (!time.contains(message.timeMillis())) return;
         if (destination().isTopic() && !dispatcher.feed(queue).handOver().selectsLoaded(lane, offset, inMemory)) return;
-        int count = dispatcher.feed(queue).handouts().deliveryCount(priority, offset, inMemory);
+        int count = dispatcher.feed(queue).handouts().deliveryCount(lane.priority(), offset, inMemory);
         if (!matches(message, count)) return;
         int bytes = message.creditBytes();
         shown = new WaitingMessage(queue, lane.priority(), offset, inMemory);

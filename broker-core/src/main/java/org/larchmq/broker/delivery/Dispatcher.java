@@ -19,6 +19,7 @@ import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.DeliveryReserved;
 import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.loop.Earnings;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.Selectors;
 import org.larchmq.broker.session.TraceEvent;
@@ -63,6 +64,7 @@ public final class Dispatcher implements DeliveryTurn {
     private DeliveryPositions positions = (destination, priority, queueOffset) -> null;
     private final ExpiredMessages expired;
     private final Pauses pauses;
+    private final QueueModes queueModes;
     private final Selectors selectors = new Selectors();
     /** What wants little, and what takes its turn with others that want much. */
     private final ArrayDeque<Feed> ready = new ArrayDeque<>();
@@ -91,7 +93,8 @@ public final class Dispatcher implements DeliveryTurn {
             CommitLog log,
             CommitLedger ledger,
             Clock clock,
-            RedeliveryRules redeliveryRules) {
+            RedeliveryRules redeliveryRules,
+            DestinationPolicy policy) {
         this.state = state;
         this.journal = journal;
         this.log = log;
@@ -105,6 +108,8 @@ public final class Dispatcher implements DeliveryTurn {
         this.forwarder = new Forwarder(state, journal, log, tracer, clock::currentTimeMillis);
         this.expired = new ExpiredMessages(redeliveryRules, forwarder, new RetainedRange(journal, log, clock));
         this.pauses = new Pauses(redeliveryRules);
+        this.queueModes = new QueueModes(policy, this, clock);
+        journal.onCopyStored(queueModes::copied);
         this.branchKeys = new BranchKeys(state, this);
         branchKeys.recovered();
     }
@@ -236,6 +241,8 @@ public final class Dispatcher implements DeliveryTurn {
         turnUntilNanos = now + nanos;
         hasTurn = true;
         try {
+            Feed.Conflation conflation = feed.conflate();
+            if (conflation != Feed.Conflation.DONE) return conflation == Feed.Conflation.UNFINISHED;
             return !pauses.holdsBack(feed) && feed.dispatch(TURN_MESSAGES);
         } finally {
             hasTurn = false;
@@ -404,6 +411,7 @@ public final class Dispatcher implements DeliveryTurn {
         withDelayed.remove(feed);
         withoutRoom.remove(feed);
         pauses.forget(feed);
+        feed.forgetLastValues();
         if (feed.isInReadyList()) {
             ready.remove(feed);
             waiting.remove(feed);
@@ -473,6 +481,10 @@ public final class Dispatcher implements DeliveryTurn {
     /** Takes messages from one queue to another. */
     public Forwarder forwarder() {
         return forwarder;
+    }
+
+    public QueueModes queueModes() {
+        return queueModes;
     }
 
     public Pauses pauses() {

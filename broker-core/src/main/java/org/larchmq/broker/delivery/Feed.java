@@ -2,6 +2,7 @@ package org.larchmq.broker.delivery;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.larchmq.broker.journal.OffsetRanges;
@@ -40,6 +41,10 @@ public final class Feed {
     /** Null when the subscription takes every message. */
     private SubscriptionSweep sweep;
 
+    /** Null unless it is a last-value queue. */
+    private LastValues lastValues;
+
+    private boolean isExclusive;
     private Set<String> servedSelectors = Set.of();
     private int turn;
     private boolean inReadyList;
@@ -63,6 +68,60 @@ public final class Feed {
         this.interest = new Interest<>(this, handOver::wants, dispatcher.withNews());
         this.sweep = SubscriptionSweep.ifNeeded(subscription, handOver, dispatcher);
         subscription.interest(interest);
+        readModes();
+    }
+
+    /** Applies the settings for exclusive consumers and last values. */
+    void readModes() {
+        if (subscription.isGone() || subscription.isRetention()) return;
+        LastValues.Rule rule = dispatcher.queueModes().lastValueRule(subscription.destination());
+        if (!Objects.equals(rule, lastValues == null ? null : lastValues.rule())) {
+            forgetLastValues();
+            if (rule != null) lastValues = new LastValues(this, dispatcher, rule);
+            everythingAvailable();
+        }
+        if (isExclusive == dispatcher.queueModes().isExclusive(subscription.destination())) return;
+        isExclusive = !isExclusive;
+        for (Pickers pickers : scan.pickers()) pickers.beginAgain(this);
+        keyed.regroup();
+        if (isExclusive) recallPrefetched();
+        everythingAvailable();
+    }
+
+    boolean isExclusive() {
+        return isExclusive;
+    }
+
+    /** Null unless it is a last-value queue. */
+    LastValues lastValues() {
+        return lastValues;
+    }
+
+    void forgetLastValues() {
+        if (lastValues != null) lastValues.index().clear();
+        lastValues = null;
+    }
+
+    /** Whether superseded messages may still be waiting. */
+    enum Conflation {
+        DONE,
+        UNFINISHED,
+        NO_ROOM
+    }
+
+    /** Removes superseded messages. Nothing may be delivered unless this is done. */
+    Conflation conflate() {
+        if (lastValues == null || subscription.isGone()) return Conflation.DONE;
+        try {
+            return lastValues.catchUp() ? Conflation.DONE : Conflation.UNFINISHED;
+        } catch (StoreException e) {
+            dispatcher.waitForRoom(this, e);
+            return Conflation.NO_ROOM;
+        }
+    }
+
+    private void noteIfSuperseded(int priority, long offset, boolean inMemory) {
+        if (lastValues != null && lastValues.cameBack(priority, offset, inMemory)) dispatcher.ready(this);
     }
 
     public Subscription subscription() {
@@ -122,6 +181,8 @@ public final class Feed {
         if (index >= 0 && index < turn) turn--;
         keyed.order().left(consumer);
         leaving.add(consumer);
+        subscription.destination().countUse();
+        if (isExclusive || lastValues != null) everythingAvailable();
         if (consumers.isEmpty() && subscription.endsWithItsConsumers()) dispatcher.forget(this);
         consumer.recallEnded();
     }
@@ -160,6 +221,7 @@ public final class Feed {
     }
 
     boolean serves(Consumer consumer) {
+        if (isExclusive && (consumers.isEmpty() || consumers.get(0) != consumer)) return false;
         return servedSelectors.isEmpty() || servedSelectors.contains(consumer.selectorText());
     }
 
@@ -232,7 +294,7 @@ public final class Feed {
         interest.collect();
         if (sweep != null && !subscription.isGone()) dispatcher.sweepDue(sweep);
         if (subscription.isGone()) dispatcher.forget(this);
-        else if (!consumers.isEmpty()) dispatcher.ready(this);
+        else if (!consumers.isEmpty() || lastValues != null) dispatcher.ready(this);
     }
 
     /** Hands out up to about {@code most} messages; true when there may be more to hand out right away. */
@@ -263,7 +325,7 @@ public final class Feed {
         }
         writeSettled();
         boolean unfinished = wasCutShort || inOrder.isUnfinished() || scan.isUnfinished();
-        if (recalls.isWanted() && !unfinished) recalls.next();
+        if (recalls.isWanted() && !unfinished && !isExclusive) recalls.next();
         return left <= 0 || unfinished;
     }
 
@@ -300,7 +362,7 @@ public final class Feed {
 
     /** One by one while few messages wait, so that every consumer finds one; in runs when there are plenty. */
     private int chunk() {
-        if (consumers.size() <= 1) return MAX_CHUNK;
+        if (consumers.size() <= 1 || isExclusive) return MAX_CHUNK;
         return (int) Math.max(1, Math.min(MAX_CHUNK, inOrder.waiting() / (2L * consumers.size())));
     }
 
@@ -423,6 +485,7 @@ public final class Feed {
 
     /** An application has seen a message that was held, and it becomes ready again; see {@link #makeReady}. */
     void attemptFailed(int priority, long offset, boolean inMemory, long readyAtMillis) {
+        noteIfSuperseded(priority, offset, inMemory);
         boolean waits = keyed.cameBack(priority, offset, inMemory, true, readyAtMillis);
         if (!waits) makeReady(priority, offset, inMemory, readyAtMillis);
     }
@@ -438,6 +501,7 @@ public final class Feed {
 
     /** Makes a message that was held ready again. @param readyAtMillis by the monotonic clock; 0 for now */
     void makeReady(int priority, long offset, boolean inMemory, long readyAtMillis) {
+        noteIfSuperseded(priority, offset, inMemory);
         if (keyed.cameBack(priority, offset, inMemory, false, readyAtMillis)) return;
         Handout handout = handouts.of(priority, inMemory);
         if (readyAtMillis == 0) {

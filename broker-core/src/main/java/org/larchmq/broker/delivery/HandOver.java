@@ -166,7 +166,8 @@ final class HandOver {
         int attempts = handouts.of(lane.priority(), inMemory).cursor().attempts(offset);
         if (attempts == 0) return true;
         WaitingMessage again = new WaitingMessage(subscription, lane.priority(), offset, inMemory);
-        return !new Redeliveries(dispatcher).giveUpIfSpent(again, attempts, message.keyHash() != 0);
+        boolean hasKey = message.keyHash() != 0 || dispatcher.feed(subscription).isExclusive();
+        return !new Redeliveries(dispatcher).giveUpIfSpent(again, attempts, hasKey);
     }
 
     private void haltDeliveries() {

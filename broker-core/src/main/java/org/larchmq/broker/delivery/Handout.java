@@ -146,6 +146,12 @@ final class Handout {
         return true;
     }
 
+    /** Makes all messages ready that were passed over. */
+    void callUpAll() {
+        returned.addAll(passedOver);
+        passedOver.clear();
+    }
+
     /** Takes a message out of turn that is ready, or passed over. */
     void take(long queueOffset) {
         followCursor();

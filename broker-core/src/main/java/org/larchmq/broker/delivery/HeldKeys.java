@@ -1,6 +1,5 @@
 package org.larchmq.broker.delivery;
 
-import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.order.Place;
 
 /**
@@ -8,28 +7,28 @@ import org.larchmq.broker.order.Place;
  * kept. Shard thread only.
  */
 final class HeldKeys {
-    private final KeyOrder<Consumer> order;
+    private final KeyedTurns keyed;
 
     private final Dispatcher dispatcher;
 
     HeldKeys(KeyedTurns keyed, Dispatcher dispatcher) {
-        this.order = keyed.order();
+        this.keyed = keyed;
         this.dispatcher = dispatcher;
     }
 
     /** Whether keys are held or blocked, so that it matters what becomes of a message. */
     boolean matter() {
-        return !order.isIdle();
+        return !keyed.order().isIdle();
     }
 
     /** Whether a message that is held has a key, whose order is kept. */
     boolean isHeld(int priority, long offset, boolean inMemory) {
-        return matter() && order.isHeld(Place.of(priority, offset, inMemory));
+        return matter() && keyed.order().isHeld(Place.of(priority, offset, inMemory));
     }
 
     /** A message that was held is settled. */
     void settled(int priority, long offset, boolean inMemory) {
-        if (matter()) order.settled(Place.of(priority, offset, inMemory));
+        if (matter()) keyed.order().settled(Place.of(priority, offset, inMemory));
     }
 
     /**
@@ -39,12 +38,12 @@ final class HeldKeys {
     void gaveUp(int priority, long offset, boolean inMemory) {
         if (!isHeld(priority, offset, inMemory)) return;
         long place = Place.of(priority, offset, inMemory);
-        order.close(place);
-        dispatcher.whenCommitted(() -> order.gaveUp(place));
+        keyed.order().close(place);
+        dispatcher.whenCommitted(() -> keyed.order().gaveUp(place));
     }
 
     /** A message that was held belongs to a branch now: nobody gets more of its key. */
     void close(int priority, long offset, boolean inMemory) {
-        if (matter()) order.close(Place.of(priority, offset, inMemory));
+        if (matter()) keyed.order().close(Place.of(priority, offset, inMemory));
     }
 }

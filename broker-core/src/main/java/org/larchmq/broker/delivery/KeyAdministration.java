@@ -100,6 +100,7 @@ public final class KeyAdministration {
 
     /** Empty when the message cannot be read any more. */
     private String nameOf(Subscription subscription, int priority, long offset, boolean inMemory) {
+        if (dispatcher.feed(subscription).isExclusive()) return KeyedTurns.EXCLUSIVE_GROUP;
         StoredMessage message = dispatcher.message();
         Lane lane = subscription.destination().lane(priority);
         try {

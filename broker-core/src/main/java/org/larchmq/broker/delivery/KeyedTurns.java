@@ -21,13 +21,18 @@ final class KeyedTurns implements KeyOrder.Turns {
     /** Messages of one key that are handed out, or found to be for nobody, before others have their turn. */
     private static final int MOST_FOLLOWERS = 64;
 
+    /** The name of the one group to which all messages of an exclusive queue belong. */
+    static final String EXCLUSIVE_GROUP = "exclusive";
+
+    private static final int EXCLUSIVE_HASH = GroupId.hash(EXCLUSIVE_GROUP);
+
     private final Feed feed;
     private final Handouts handouts;
     private final HandOver handOver;
     private final Dispatcher dispatcher;
     private final StoredMessage message;
-    private final KeyOrder<Consumer> order = new KeyOrder<>(this);
-    private final Line<Consumer> inTurn = order.everything();
+    private KeyOrder<Consumer> order = new KeyOrder<>(this);
+    private Line<Consumer> inTurn = order.everything();
     private int followers;
     /** While there are any, a message without a group has its implicit group as its key. */
     private int orderedConsumers;
@@ -60,11 +65,13 @@ final class KeyedTurns implements KeyOrder.Turns {
 
     /** The key of the message whose row is loaded; 0 for none. */
     int rowHash(Lane lane, long offset, boolean inMemory) {
+        if (feed.isExclusive()) return EXCLUSIVE_HASH;
         int hash = message.keyHash(lane, offset, inMemory);
         return hash == 0 && orderedConsumers > 0 ? RowFlags.KEY_IN_MESSAGE : hash;
     }
 
     private int messageHash() {
+        if (feed.isExclusive()) return EXCLUSIVE_HASH;
         int hash = message.keyHash();
         return hash == 0 && orderedConsumers > 0
                 ? GroupId.hash(ImplicitGroup.nameOf(message.buffer(), message.at()))
@@ -304,31 +311,83 @@ final class KeyedTurns implements KeyOrder.Turns {
 
     /** A prepared branch has held a message since before the start. */
     void heldByBranch(Lane lane, long offset) {
-        int hash = readHash(lane, offset);
-        if (hash != 0) order.closedBy(hash, Place.of(lane.priority(), offset, false));
+        closeKeyOf(Place.of(lane.priority(), offset, false));
+    }
+
+    private void closeKeyOf(long place) {
+        int hash = readHash(place);
+        if (hash != 0) order.closedBy(hash, place);
     }
 
     /** A message that was taken has waited for its redelivery since before the start, and its key with it; false without one. */
     boolean rest(Lane lane, long offset, long untilMillis) {
-        int hash = keepsOrder() ? readHash(lane, offset) : 0;
-        if (hash == 0) return false;
         long place = Place.of(lane.priority(), offset, false);
+        int hash = keepsOrder() ? readHash(place) : 0;
+        if (hash == 0) return false;
         order.rest(hash, place, untilMillis);
         passOver(hash, place);
         return true;
     }
 
     /** Returns 0 for a message without a key, and for one that is damaged. */
-    private int readHash(Lane lane, long offset) {
-        if (!message.loadRow(lane, offset, false)) return 0;
-        int hash = rowHash(lane, offset, false);
+    private int readHash(long place) {
+        Lane lane = feed.subscription().destination().lane(Place.priority(place));
+        long offset = Place.queueOffset(place);
+        boolean inMemory = Place.inMemory(place);
+        if (isSettled(place) || !message.loadRow(lane, offset, inMemory)) return 0;
+        int hash = rowHash(lane, offset, inMemory);
         if (hash != RowFlags.KEY_IN_MESSAGE) return hash;
         try {
-            message.load(lane, offset, false);
+            message.load(lane, offset, inMemory);
             return messageHash();
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             return 0;
+        }
+    }
+
+    /** A waiting message is about to be removed, so its key need not wait for its redelivery. */
+    void reviewRestOf(long place) {
+        if (order.mayHaveResting()) order.reviewRest(readHash(place));
+    }
+
+    /** The queue has become exclusive, or has ceased to be: carries what is held or delayed over to the messages' new keys. */
+    void regroup() {
+        KeyOrder<Consumer> former = order;
+        order = new KeyOrder<>(this);
+        inTurn = order.everything();
+        for (Lane lane : feed.subscription().destination().lanes()) {
+            handouts.logged(lane.priority()).callUpAll();
+            handouts.inMemory(lane.priority()).callUpAll();
+        }
+        former.forEachBackOff(this::restAgain);
+        if (!keepsOrder()) return;
+        feed.holders().forEach(this::holdAgain);
+        former.forEachHeld((isClosed, place) -> {
+            if (isClosed || !order.isHeld(place)) closeKeyOf(place);
+        });
+    }
+
+    private void holdAgain(Consumer holder) {
+        HeldMessages held = holder.held();
+        Line<Consumer> line = holder.isSelective() ? holder.pickers().line() : inTurn;
+        for (long sequence = held.firstSequence(); sequence < held.nextSequence(); sequence = held.after(sequence)) {
+            if (!held.isHeld(sequence)) continue;
+            long place = Place.of(held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence));
+            int hash = readHash(place);
+            if (hash != 0) order.adopt(hash, place, holder, line);
+        }
+    }
+
+    private void restAgain(long place, long untilMillis) {
+        long offset = Place.queueOffset(place);
+        if (!handoutOf(place).isAvailable(offset)) return;
+        int hash = keepsOrder() ? readHash(place) : 0;
+        if (hash != 0) {
+            order.rest(hash, place, untilMillis);
+        } else {
+            handoutOf(place).take(offset);
+            feed.makeReady(Place.priority(place), offset, Place.inMemory(place), untilMillis);
         }
     }
 

@@ -27,6 +27,8 @@ final class Reclaims {
         long place = held.released().placeOf(sequence);
         if (place == ReleasedDeliveries.UNKNOWN
                 || held.isHeld(sequence)
+                || feed.isExclusive() // the whole prefetch follows the failed message
+                || feed.conflate() != Feed.Conflation.DONE
                 || feed.isHalted(consumer)
                 || consumer.isFull()) return Answer.Fact.RETURN_PREFETCH;
 

@@ -195,4 +195,9 @@ final class StoredMessage {
     boolean hasOtherCopies() {
         return log.isReplica();
     }
+
+    /** See {@link StoredPayload#mayHaveAwaitedCommit}. */
+    boolean mayHaveAwaitedCommit() {
+        return payloadAt >= 0 && StoredPayload.mayHaveAwaitedCommit(buffer, payloadAt);
+    }
 }

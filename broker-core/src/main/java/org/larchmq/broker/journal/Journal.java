@@ -2,6 +2,7 @@ package org.larchmq.broker.journal;
 
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
@@ -26,6 +27,7 @@ public final class Journal {
     private final StateMachine state;
     private final ByteWriter scratch = new ByteWriter(1024);
     private Observer observer; // null for none
+    private ObjLongConsumer<MessageStored> copyListener = (entry, physicalOffset) -> {};
     private int featureLevel = Integer.MAX_VALUE;
     private ShardEntry.EpochStarted owedEpoch; // null for none: it goes before any other entry
 
@@ -51,12 +53,19 @@ public final class Journal {
      * It is not refused for its size: store.segmentSize may have been lowered since.
      */
     public long appendAccepted(Entry entry) {
-        return appendCopy(entry, clockMillis.getAsLong());
+        return append(entry, Integer.MAX_VALUE, clockMillis.getAsLong());
     }
 
     /** Like {@link #appendAccepted}, for a relocated message, which keeps the timestamp of its first entry. */
     public long appendCopy(Entry entry, long storedAtMillis) {
-        return append(entry, Integer.MAX_VALUE, storedAtMillis);
+        long physicalOffset = append(entry, Integer.MAX_VALUE, storedAtMillis);
+        if (entry instanceof MessageStored stored) copyListener.accept(stored, physicalOffset);
+        return physicalOffset;
+    }
+
+    /** @param listener gets each message from elsewhere that {@link #appendCopy} stores, with its physical offset */
+    public void onCopyStored(ObjLongConsumer<MessageStored> listener) {
+        copyListener = listener;
     }
 
     private long append(Entry entry, int maxPayloadBytes, long timestampMillis) {

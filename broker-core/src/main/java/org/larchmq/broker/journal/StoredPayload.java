@@ -137,6 +137,11 @@ public record StoredPayload(
         return payload.getInt(at);
     }
 
+    /** Whether the entry is of a transaction or half message, or is a copy that no longer tells. */
+    public static boolean mayHaveAwaitedCommit(ByteBuffer payload, int at) {
+        return payload.getLong(at + FLAGS_AT + 1) != 0 || (payload.get(at + FLAGS_AT) & FLAG_HALF) != 0;
+    }
+
     /** Where the message begins; {@code at} is where the payload begins. */
     public static int messageAt(ByteBuffer payload, int at) {
         int messageAt = at + MESSAGE_AT;

@@ -1,5 +1,6 @@
 package org.larchmq.broker.order;
 
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 
 /** One key of which something is held or waits; see {@link KeyOrder}, which alone changes it. */
@@ -131,6 +132,12 @@ final class Key<C extends Taker> {
             restsUntilMillis = backOffs.lastMillis();
         }
         if (restsUntilMillis <= nowMillis || isSettled.test(restsFor)) endRest();
+    }
+
+    /** Visits the place of each message that it rests for, and the end of its back-off. */
+    void forEachRest(BiConsumer<Long, Long> visitor) {
+        if (backOffs != null) backOffs.forEach(visitor);
+        else if (isResting()) visitor.accept(restsFor, restsUntilMillis);
     }
 
     void endRest() {

@@ -2,6 +2,7 @@ package org.larchmq.broker.order;
 
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 
 /** The back-offs of several messages of one key. Any of the messages may expire or be deleted meanwhile. */
@@ -38,5 +39,9 @@ final class KeyBackOffs {
 
     long lastMillis() {
         return longestFirst.element().untilMillis;
+    }
+
+    void forEach(BiConsumer<Long, Long> visitor) {
+        byPlace.forEach(each -> visitor.accept(each.place, each.untilMillis));
     }
 }

@@ -4,6 +4,8 @@ import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -341,6 +343,40 @@ public final class KeyOrder<C extends Taker> {
             else goOn(key);
         }
         return resting.nextMillis();
+    }
+
+    public boolean mayHaveResting() {
+        return resting.nextMillis() != Long.MAX_VALUE;
+    }
+
+    /** Has {@link #endRests} check soon whether the message that a key rests for still exists. */
+    public void reviewRest(int hash) {
+        Key<C> key = hash == 0 ? null : keys.get(hash);
+        if (key == null || !key.isResting() || key.looksAtMillis == 0) return;
+        resting.lookAt(key, 0);
+        turns.restBegins();
+    }
+
+    // ---- a change of the messages' keys
+
+    /** Visits the place of each held message, and tells whether its key is closed. */
+    public void forEachHeld(ObjLongConsumer<Boolean> visitor) {
+        held.forEach((key, place) -> visitor.accept(key.closed, place));
+    }
+
+    /** Visits the place of each message that a key rests for, with the end of its back-off. Leaves out parked messages. */
+    public void forEachBackOff(BiConsumer<Long, Long> visitor) {
+        keys.forEach(key -> key.forEachRest((place, untilMillis) -> {
+            if (untilMillis != PARKED) visitor.accept(place, untilMillis);
+        }));
+    }
+
+    /** Like {@link #given}, for a message that is held already. A key with several holders is closed. */
+    public void adopt(int hash, long place, C holder, Line<C> line) {
+        Key<C> key = keys.use(hash);
+        boolean isShared = key.held > 0 && (key.closed || !holder.equals(key.holder));
+        given(hash, place, holder, line);
+        key.closed |= isShared;
     }
 
     // ---- administration

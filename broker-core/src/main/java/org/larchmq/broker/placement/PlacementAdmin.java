@@ -20,6 +20,7 @@ import org.larchmq.broker.ownership.Retries;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.ownership.ShardReport;
+import org.larchmq.broker.ownership.SingleShardQueues;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.sharding.ShardDirectory;
 import org.larchmq.broker.sharding.Sharding;
@@ -53,6 +54,7 @@ public final class PlacementAdmin {
     private final MoveCoordinator moves;
     private final RoutePublisher publisher;
     private final PartitionHolds holds;
+    private final SingleShardQueues singleShardQueues;
 
     PlacementAdmin(
             Rooms rooms,
@@ -71,6 +73,7 @@ public final class PlacementAdmin {
         this.coordinator = coordinator;
         this.publisher = publisher;
         this.holds = holds;
+        this.singleShardQueues = new SingleShardQueues(rooms.settings().policy());
     }
 
     public Routes routes() {
@@ -416,6 +419,8 @@ public final class PlacementAdmin {
                             Stream.concat(
                                     ownership.definitions().stream(),
                                     subscriptions.durable().stream().map(SubscriptionDefinition::of)));
+            singleShardQueues.checkPlacement(
+                    moves.intendedRoutes(), rules, giver -> force || moveRate.isPresent() || !isReachable(giver));
             List<String> cutOff = publisher.cutOffBy(ownership.routes().with(rules));
             if (!cutOff.isEmpty() && !force && !dryRun)
                 throw ChangePlanner.refusal(

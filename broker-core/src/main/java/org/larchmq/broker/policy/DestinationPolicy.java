@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -33,6 +34,7 @@ public final class DestinationPolicy {
     private static final int FEW = 64;
 
     private static final String DEFAULT_ORIGIN = "default";
+    private static final String IMPLIED = "implied by ";
 
     private static final Map<DestinationSetting<?>, String> TRACE_TOPIC_DEFAULTS =
             Map.of(DestinationSettings.RETENTION_TIME, "3d", DestinationSettings.RETENTION_SIZE, "1GiB");
@@ -101,6 +103,28 @@ public final class DestinationPolicy {
                 .anyMatch(rule -> rule.values().containsKey(setting));
     }
 
+    /** Returns the patterns of the rules that have a setting. Reads all rules. */
+    public List<DestinationPattern> patternsWith(DestinationSetting<?> setting) {
+        catchUp();
+        return Stream.of(configuredRules, runTimeRules)
+                .flatMap(rules -> rules.patternsWith(setting))
+                .toList();
+    }
+
+    /** Whether the configuration names a destination exactly, and no rule for that exact name has it deleted when unused. */
+    public boolean isDeclared(Destination destination) {
+        catchUp();
+        return exactRule(configuredRules, destination).findAny().isPresent()
+                && Stream.of(configuredRules, runTimeRules)
+                        .flatMap(rules -> exactRule(rules, destination))
+                        .noneMatch(rule -> rule.values().containsKey(DestinationSettings.DELETE_UNUSED_AFTER));
+    }
+
+    private static Stream<Rule> exactRule(RuleIndex rules, Destination destination) {
+        return rules.of(destination.isTopic(), destination.name()).stream()
+                .filter(rule -> rule.pattern().isExact());
+    }
+
     /** Whether neither a rule nor a broker-wide value sets this for the destination. */
     public boolean isDefault(Destination destination, DestinationSetting<?> setting) {
         return !configured.ofAll().containsKey(setting) && !hasRule(destination, setting);
@@ -126,7 +150,9 @@ public final class DestinationPolicy {
         }
         if (setting == ONE_QUEUE.setting && GroupTopicNames.isGroupTopic(pattern.name()) && !value.equals(1))
             return Optional.of(prefix + "a retry or dead-letter topic has one queue");
-        if (pattern.isTopic() && ONLY_FOR_QUEUES.contains(setting) && !value.equals(setting.read(setting.defaultText())))
+        if (pattern.isTopic()
+                && ONLY_FOR_QUEUES.contains(setting)
+                && !value.equals(setting.read(setting.defaultText())))
             return Optional.of(prefix + "it applies only to queues. Send these messages to a queue");
         if (pattern.isTopic()) return Optional.empty();
         if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
@@ -134,6 +160,12 @@ public final class DestinationPolicy {
                     prefix + "a full queue always rejects senders. Use a time to live to discard old messages");
         }
         if (!pattern.isExact()) return Optional.empty();
+        if (value == DestinationSettings.Ordering.NONE || value == DestinationSettings.Persistence.AS_SENT) {
+            return explain(false, pattern.name()).stream()
+                    .filter(each -> each.setting == setting && each.origin.startsWith(IMPLIED))
+                    .map(each -> prefix + "the value '" + each.text + "' is " + each.origin + ". Unset that first")
+                    .findFirst();
+        }
         if (setting == DestinationSettings.EXPIRY_QUEUE && value.equals(Optional.of(pattern.name()))) {
             return Optional.of(prefix + "a queue cannot be its own expiry queue. Name another queue");
         }
@@ -262,16 +294,24 @@ public final class DestinationPolicy {
         catchUp();
         List<Map<String, String>> before =
                 destinations.stream().map(this::textsOf).toList();
-        DestinationPattern parsed = DestinationPattern.parse(pattern);
-        runTimeRules.put(
-                parsed, DestinationRules.parse(Map.of(pattern, values)).values().getOrDefault(parsed, Map.of()));
-        try {
+        return supposing(pattern, values, () -> {
             List<Destination> found = new ArrayList<>();
             for (int i = 0; i < destinations.size(); i++) {
                 if (new LossPrevention(before.get(i), textsOf(destinations.get(i))).shortensRetention())
                     found.add(destinations.get(i));
             }
             return found;
+        });
+    }
+
+    /** Answers a question as if a pattern had other run-time values. It must ask by name, since other answers are cached. */
+    <T> T supposing(String pattern, Map<String, String> values, Supplier<T> question) {
+        catchUp();
+        DestinationPattern parsed = DestinationPattern.parse(pattern);
+        runTimeRules.put(
+                parsed, DestinationRules.parse(Map.of(pattern, values)).values().getOrDefault(parsed, Map.of()));
+        try {
+            return question.get();
         } finally {
             readRule(pattern);
         }
@@ -349,7 +389,21 @@ public final class DestinationPolicy {
                 "run time ",
                 found);
         if (isTopic && GroupTopicNames.isGroupTopic(destination)) found.put(ONE_QUEUE.setting, ONE_QUEUE);
+        if (!isTopic) addImplied(found);
         return found;
+    }
+
+    /** Both modes need their order across a move. A newest value that a crash can lose must not replace a stored one. */
+    private static void addImplied(Map<DestinationSetting<?>, Effective> values) {
+        for (DestinationSetting<?> mode : List.of(DestinationSettings.EXCLUSIVE, DestinationSettings.LAST_VALUE_KEY)) {
+            if (values.get(mode).text.equals(mode.defaultText())) continue;
+            values.put(
+                    DestinationSettings.ORDERING, new Effective(DestinationSettings.ORDERING, "key", IMPLIED + mode));
+            if (mode == DestinationSettings.LAST_VALUE_KEY)
+                values.put(
+                        DestinationSettings.PERSISTENCE,
+                        new Effective(DestinationSettings.PERSISTENCE, "always", IMPLIED + mode));
+        }
     }
 
     /** Only the trace topic's retention can be set, and only by its exact name. */

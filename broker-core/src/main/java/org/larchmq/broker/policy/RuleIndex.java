@@ -1,11 +1,13 @@
 package org.larchmq.broker.policy;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationRules.Rule;
@@ -82,6 +84,14 @@ final class RuleIndex {
 
     boolean sets(DestinationSetting<?> setting) {
         return settings.containsKey(setting);
+    }
+
+    Stream<DestinationPattern> patternsWith(DestinationSetting<?> setting) {
+        if (!sets(setting)) return Stream.empty();
+        return Stream.of(ofQueues.values(), ofTopics.values(), withWildcards.values())
+                .flatMap(Collection::stream)
+                .filter(rule -> rule.values().containsKey(setting))
+                .map(Rule::pattern);
     }
 
     boolean pausesAny() {

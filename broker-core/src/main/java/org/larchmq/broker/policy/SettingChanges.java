@@ -1,11 +1,13 @@
 package org.larchmq.broker.policy;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.session.Views;
@@ -27,11 +29,19 @@ public final class SettingChanges {
     /** The last values of {@link #MOST}, which only operators can set. */
     private static final int RESERVED = 1_000;
 
+    private static final Set<String> DEPEND_ON_PLACEMENT = Set.of(
+            DestinationSettings.EXCLUSIVE.name(),
+            DestinationSettings.LAST_VALUE_KEY.name(),
+            DestinationSettings.DELETE_UNUSED_AFTER.name(),
+            DestinationSettings.DEAD_LETTER_QUEUE.name(),
+            DestinationSettings.EXPIRY_QUEUE.name());
+
     private final RunTimeSettings current;
     private final Journal journal;
     private final DestinationPolicy policy;
     private Runnable precondition = () -> {};
     private ObjIntConsumer<String> levelCheck = (feature, level) -> {};
+    private Supplier<List<String>> conflicts = List::of;
     private Runnable listener;
     private Consumer<String> nameListener = name -> {};
 
@@ -91,7 +101,28 @@ public final class SettingChanges {
         String feature = "setting " + name + "=" + value + " for " + pattern;
         journal.require(level, feature);
         levelCheck.accept(feature, level);
+        checkPlacement(pattern, List.of(name), canonical);
         return canonical;
+    }
+
+    /** @param finder describes the settings in force that the placement of their destinations defeats */
+    public void findConflictsWith(Supplier<List<String>> finder) {
+        conflicts = finder;
+    }
+
+    private void checkPlacement(String pattern, List<String> names, String value) {
+        if (names.stream().noneMatch(DEPEND_ON_PLACEMENT::contains)) return;
+        List<String> added = new ArrayList<>(policy.supposing(pattern, valuesAfter(pattern, names, value), conflicts));
+        if (!added.isEmpty()) added.removeAll(conflicts.get());
+        if (!added.isEmpty()) throw new IllegalArgumentException(added.get(0));
+    }
+
+    /** @param value empty to unset the settings */
+    private Map<String, String> valuesAfter(String pattern, List<String> names, String value) {
+        Map<String, String> changed = new HashMap<>(current.values().getOrDefault(pattern, Map.of()));
+        if (value.isEmpty()) names.forEach(changed::remove);
+        else names.forEach(name -> changed.put(name, value));
+        return changed;
     }
 
     /** @throws ProtocolException LIMIT_REACHED when one more value would come out of the operators' reserve */
@@ -127,7 +158,9 @@ public final class SettingChanges {
             throw new IllegalArgumentException("the run-time settings of '" + pattern + "' are: "
                     + String.join(", ", values.keySet()) + "; " + name + " was not");
         }
-        return name.isEmpty() ? List.copyOf(values.keySet()) : List.of(name);
+        List<String> names = name.isEmpty() ? List.copyOf(values.keySet()) : List.of(name);
+        checkPlacement(pattern, names, "");
+        return names;
     }
 
     /**
@@ -137,9 +170,7 @@ public final class SettingChanges {
      */
     public String describeLoss(String pattern, List<String> names, String value, List<Retention> retentions) {
         if (names.stream().noneMatch(name -> name.startsWith("retention."))) return "";
-        Map<String, String> values = new HashMap<>(current.values().getOrDefault(pattern, Map.of()));
-        if (value.isEmpty()) names.forEach(values::remove);
-        else names.forEach(name -> values.put(name, value));
+        Map<String, String> values = valuesAfter(pattern, names, value);
         DestinationPattern parsed = DestinationPattern.parse(pattern);
         List<Destination> candidates = retentions.stream()
                 .filter(each -> each.messages() > 0)

@@ -100,7 +100,8 @@ public final class Listings {
                 of.applyAsLong(Event.DEAD_LETTERED),
                 of.applyAsLong(Event.EXPIRED),
                 of.applyAsLong(Event.DROPPED),
-                of.applyAsLong(Event.DUPLICATE));
+                of.applyAsLong(Event.DUPLICATE),
+                of.applyAsLong(Event.SUPERSEDED));
     }
 
     // ---- destinations

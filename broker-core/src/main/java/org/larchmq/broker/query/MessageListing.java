@@ -97,6 +97,7 @@ public final class MessageListing {
                 (place, deliveries, message, trail) -> {
                     if (search.isInTime(message)) found.add(copy(place, deliveries, message, trail, search.bodyBytes));
                 });
+        if (!Browser.Position.isPlace(from)) messages.withUpdates();
         Destination queue = source.destination();
         if (search.withExpired
                 && !source.isRetention()

@@ -75,6 +75,11 @@ public final class SelectedMessages implements SessionOutput {
         return this;
     }
 
+    /** See {@link Browser#showUpdates}. */
+    void withUpdates() {
+        browser.showUpdates();
+    }
+
     void skipTo(int priority, boolean inMemory, long queueOffset) {
         browser.skipTo(priority, inMemory, queueOffset);
     }

@@ -137,12 +137,12 @@ final class ImportedHolders {
         releaseUnlessRetained(holder, message, queueOffset);
     }
 
-    /** Stores a message with its store time, for a queue or all subscriptions of a topic and of its patterns. */
-    void publish(Destination target, ImportedMessage message, MessageRef content) {
+    /** Stores a message with its store time, for a queue or all subscriptions of a topic and of its patterns. Returns its physical offset. */
+    long publish(Destination target, ImportedMessage message, MessageRef content) {
         long queueOffset = state.nextQueueOffset(target.id(), content.priority());
         MessageStored entry =
                 new MessageStored().set(target.id(), 0, queueOffset, isVolatile(target, content), null, content);
-        append(target, message, entry.withFanOut(state.patterns().fanOut(target, content.priority())));
+        return append(target, message, entry.withFanOut(state.patterns().fanOut(target, content.priority())));
     }
 
     private static boolean isVolatile(Destination holder, MessageRef content) {
@@ -183,12 +183,12 @@ final class ImportedHolders {
     }
 
     /** Appends a message's entry with its original store time, by which seeks find it and retention trims it. */
-    private void append(Destination holder, ImportedMessage message, Entry entry) {
+    private long append(Destination holder, ImportedMessage message, Entry entry) {
         long nowMillis = shard.clock().currentTimeMillis();
         long storedAtMillis = message.storedAtMillis() == 0 ? nowMillis : Math.min(message.storedAtMillis(), nowMillis);
         if (holder.retention() != null) adoptRetainedRange(holder, message.retainedSinceMillis());
         if (message.storedAtMillis() != 0 && retains(holder, message)) markIfBeforeRange(holder, storedAtMillis);
-        shard.journal().appendCopy(entry, storedAtMillis);
+        return shard.journal().appendCopy(entry, storedAtMillis);
     }
 
     /** Lets seeks reach a retained message that is about to be stored with an earlier time. */

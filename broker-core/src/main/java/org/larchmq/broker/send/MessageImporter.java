@@ -210,8 +210,10 @@ public final class MessageImporter {
                 : sends.admission.admitCopy(target, content, isScheduled);
         if (refused != null) throw new ProtocolException(refused.code(), refused.why());
         boolean hasHistory = message.storedAtMillis() != 0 || message.retainedSinceMillis() != 0;
-        if (hasHistory && !isScheduled) {
-            holders.publish(target, message, content);
+        boolean mayBeOldValue = !message.isNew() && sends.writer.queueModes().keepsLastValues(target);
+        if ((hasHistory || mayBeOldValue) && !isScheduled) {
+            long physicalOffset = holders.publish(target, message, content);
+            if (message.storedAtMillis() == 0) sends.writer.queueModes().copied(target, physicalOffset, false);
             return true;
         }
         if (isScheduled) makeIdUnique(content);

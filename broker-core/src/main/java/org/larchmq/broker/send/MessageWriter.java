@@ -2,6 +2,7 @@ package org.larchmq.broker.send;
 
 import java.util.List;
 import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.delivery.QueueModes;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.Journal;
@@ -58,6 +59,10 @@ public final class MessageWriter {
         if (isDelayed) storeDelayed(client, destination, message, id);
         else storeAtEnd(client, destination, message, id);
         return true;
+    }
+
+    QueueModes queueModes() {
+        return dispatcher.queueModes();
     }
 
     Deduplicator deduplicator() {

@@ -46,7 +46,8 @@ final class PersistenceRule {
     private boolean isSetAnywhere() {
         if (settingsSeen != settings.changes()) {
             settingsSeen = settings.changes();
-            isSetAnywhere = policy.isSet(DestinationSettings.PERSISTENCE);
+            isSetAnywhere =
+                    policy.isSet(DestinationSettings.PERSISTENCE) || policy.isSet(DestinationSettings.LAST_VALUE_KEY);
         }
         return isSetAnywhere;
     }

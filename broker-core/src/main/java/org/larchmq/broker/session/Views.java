@@ -42,7 +42,21 @@ public interface Views {
             long deadLettered,
             long expired,
             long dropped,
-            long duplicates) {
+            long duplicates,
+            long superseded) {
+        /** Without superseded messages. */
+        public Counts(
+                long in,
+                long out,
+                long acknowledged,
+                long redelivered,
+                long deadLettered,
+                long expired,
+                long dropped,
+                long duplicates) {
+            this(in, out, acknowledged, redelivered, deadLettered, expired, dropped, duplicates, 0);
+        }
+
         /** Without duplicates. */
         public Counts(
                 long in, long out, long acknowledged, long redelivered, long deadLettered, long expired, long dropped) {

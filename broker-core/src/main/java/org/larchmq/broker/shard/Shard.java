@@ -36,6 +36,7 @@ import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.QueueReporter;
 import org.larchmq.broker.ownership.ShardQueries;
+import org.larchmq.broker.ownership.SingleShardQueues;
 import org.larchmq.broker.placement.Placement;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.policy.MissingSettings;
@@ -61,6 +62,7 @@ import org.larchmq.broker.send.Sends;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.Destination;
@@ -76,6 +78,7 @@ import org.larchmq.broker.topology.RedeliveryPolicy;
 import org.larchmq.broker.topology.ResumableSubscriptions;
 import org.larchmq.broker.topology.TopicSubscriptions;
 import org.larchmq.broker.topology.Topology;
+import org.larchmq.broker.topology.UnusedDestinations;
 import org.larchmq.broker.trace.TracePublisher;
 import org.larchmq.broker.transaction.BranchReturns;
 import org.larchmq.broker.transaction.Branches;
@@ -133,6 +136,7 @@ public final class Shard {
     private final Backlogs backlogs;
     private final TracePublisher traces;
     private final PatternLifecycle patterns;
+    private final UnusedDestinations unused;
     private final RetentionQuota retentionQuota;
     private final RetentionManager retention;
     private final RetrySweep retries;
@@ -164,7 +168,8 @@ public final class Shard {
                 around.clock());
         CommitLedger ledger = new CommitLedger(policy, state.uncommittedRows(), brake);
         RedeliveryPolicy redelivery = new RedeliveryPolicy(destinationPolicy, destinations);
-        this.dispatcher = new Dispatcher(state, store.journal(), log, ledger, around.clock(), redelivery);
+        this.dispatcher =
+                new Dispatcher(state, store.journal(), log, ledger, around.clock(), redelivery, destinationPolicy);
         this.checkpointer = checkpointer;
         checkpointer.stateIsOf(log::endOffset);
         this.timings = new Timings(around.clock());
@@ -192,6 +197,7 @@ public final class Shard {
         destinations.onCreated(destination -> {
             missingSettings.created(destination);
             retention.applyTo(destination);
+            dispatcher.queueModes().applyTo(destination);
             watchFailures(destination);
         });
         this.relocation = new Relocation(core, dispatcher, store.logSettings(), throttle, checkpointer::takeSoon);
@@ -213,6 +219,8 @@ public final class Shard {
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
         this.patterns = new PatternLifecycle(core, destinations);
         Topology topology = topology(destinations);
+        this.unused = new UnusedDestinations(core, destinationPolicy, topology);
+        dispatcher.forwarder().onMissingOrigin(unused::restoreOrigin);
         var groupTopics = new GroupTopicRegistry(state, topology);
         var failures = new FailedMessages(
                 core, dispatcher, redelivery, groupTopics, settings.schedule().max());
@@ -230,13 +238,16 @@ public final class Shard {
         rooms.settings().onChangeOf(name -> {
             missingSettings.settingChanged(name);
             retention.settingChanged(name);
+            dispatcher.queueModes().settingChanged(name);
             forwardedExpiry.schedule();
         });
         rooms.settings().onChange(() -> {
             backlogs.settingsChanged();
+            unused.schedule();
             ownership.refresh();
             configureTracing();
         });
+        rooms.settings().findConflictsWith(this::placementConflicts);
         rooms.settings().beforeChange(sharding.metadata()::checkChangeable);
         rooms.settings().requireLevelOfShards(sharding.registry()::requireFeatureLevel);
         sharding.metadata().onSettingsCopied(names -> {
@@ -337,6 +348,10 @@ public final class Shard {
                 new Positions(core, disk, destinationPolicy, topology, dispatcher, backlogs, owed, failures));
     }
 
+    private List<String> placementConflicts() {
+        return new SingleShardQueues(destinationPolicy).conflicts(ownership.routes());
+    }
+
     private void watchFailures(Destination destination) {
         retries.watch(destination);
         deadLetters.watch(destination);
@@ -364,6 +379,13 @@ public final class Shard {
         backlogs.begin();
         for (String rule : destinationPolicy.ineffectiveRules())
             LOG.warn("LMQ230 A destination rule is ignored: {}", rule);
+        for (String conflict : ownership.move() == null ? placementConflicts() : List.<String>of())
+            LOG.warn("LMQ257 A destination setting does not hold across shards: {}", conflict);
+        if (destinationPolicy.isSet(DestinationSettings.LAST_VALUE_KEY)) {
+            dispatcher.queueModes().applyToAll();
+            cycle.schedule();
+        }
+        unused.schedule();
         review.begin();
         patterns.scheduleSweep();
         // relocation follows checkpoints, and an idle broker takes none

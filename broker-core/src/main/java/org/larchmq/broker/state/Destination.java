@@ -47,6 +47,7 @@ public final class Destination {
     private Traffic traffic; // null while nothing has happened
     private boolean changedSinceCheckpoint = true;
     private boolean isGone;
+    private int uses;
     private int nonPersistentMessages;
     private boolean isReportedAsVolatile;
 
@@ -283,6 +284,16 @@ public final class Destination {
         traffic.add(event, messages);
         if (!isPattern || event != Traffic.Event.IN)
             inventory.traffic().add(event, messages); // its topic counts a message
+    }
+
+    /** Notes that a producer, consumer or browser has stopped using it. */
+    public void countUse() {
+        uses++;
+    }
+
+    /** Changes whenever it gets a message or a client stops using it. */
+    public long uses() {
+        return uses + counted(Traffic.Event.IN);
     }
 
     /** Null until the first message is counted. */

@@ -11,7 +11,8 @@ public final class Traffic {
         DEAD_LETTERED,
         EXPIRED,
         DROPPED,
-        DUPLICATE
+        DUPLICATE,
+        SUPERSEDED
     }
 
     private static final int EVENTS = Event.values().length;

@@ -132,4 +132,18 @@ public final class DestinationRemoval {
         checkEmpty(destination);
         delete(destination);
     }
+
+    /** Whether a destination is unused and empty, and no session has it open. */
+    boolean isUnreferenced(Destination destination) {
+        if (holders.hasAny(destination) || destination.unsettledMessages() > 0) return false;
+        try {
+            checkUnused(destination);
+            checkEmpty(destination);
+        } catch (ProtocolException inUse) {
+            return false;
+        }
+        // a topic also keeps messages for subscribers that are failing over
+        return destination.lanes().stream()
+                .allMatch(lane -> lane.nextWaiting(0) >= lane.logged().endOffset());
+    }
 }

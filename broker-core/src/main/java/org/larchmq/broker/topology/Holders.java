@@ -31,6 +31,7 @@ public final class Holders {
     /** Does nothing when the holder has let go already. */
     public void remove(Holder holder) {
         if (holder.held == null) return;
+        holder.held.countUse();
         if (holder.next != null) holder.next.previous = holder.previous;
         if (holder.previous != null) holder.previous.next = holder.next;
         else if (holder.next != null) first.put(holder.held, holder.next);
@@ -38,6 +39,10 @@ public final class Holders {
         holder.held = null;
         holder.previous = null;
         holder.next = null;
+    }
+
+    boolean hasAny(Destination destination) {
+        return first.containsKey(destination);
     }
 
     void deleted(Destination destination) {

@@ -14,7 +14,16 @@ import org.larchmq.routing.Routes;
 @NullMarked
 final class Totals {
     static final RecordMerge COUNTS = RecordMerge.of(Views.Counts.class)
-            .sum("in", "out", "acknowledged", "redelivered", "deadLettered", "expired", "dropped", "duplicates")
+            .sum(
+                    "in",
+                    "out",
+                    "acknowledged",
+                    "redelivered",
+                    "deadLettered",
+                    "expired",
+                    "dropped",
+                    "duplicates",
+                    "superseded")
             .build();
 
     private Totals() {}

@@ -48,7 +48,8 @@ export function Destinations({values: {search, kind, sort}}) {
 
 // Only subscriptions of topics drop their oldest messages at a limit.
 const losses = ({destination, counts}) =>
-  `${number(counts.expired)} expired${isTopic(destination) ? `, ${number(counts.dropped)} dropped at a limit` : ''}`;
+  `${number(counts.expired)} expired${isTopic(destination) ? `, ${number(counts.dropped)} dropped at a limit` : ''}` +
+  (counts.superseded ? `, ${number(counts.superseded)} superseded` : '');
 
 export function Destination({values}) {
   const destination = values.name ?? '';

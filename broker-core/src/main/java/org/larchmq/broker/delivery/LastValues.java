@@ -1,0 +1,200 @@
+package org.larchmq.broker.delivery;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.order.Place;
+import org.larchmq.broker.state.Cursor;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Lane;
+import org.larchmq.message.Trail;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps only the newest message of each key in a queue. It follows the queue's lanes, so it sees a message however it has entered, and
+ * only once it is committed. Nothing is delivered before it has caught up. It is transient: a new leader reads the backlog again.
+ * Shard thread only.
+ */
+@NullMarked
+final class LastValues {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LastValues.class);
+
+    /** What a step reads beyond the number of messages that have arrived since the last one. */
+    private static final int BYTES_PER_STEP = 1 << 20;
+
+    private static final int MIN_BYTES_PER_MESSAGE = 512;
+    private static final int MAX_ARRIVALS_PER_STEP = 16_384;
+
+    record Rule(String property, int maxKeys) {}
+
+    private final Feed feed;
+    private final Dispatcher dispatcher;
+    private final Destination queue;
+    private final Rule rule;
+    private final LastValueKeys keys;
+    private final LastValueIndex index;
+    private final Map<Long, Scan> scans = new TreeMap<>();
+    private final Map<Long, KeyedValue.Origin> copies = new HashMap<>();
+    private long round;
+    private long seenEnds;
+    private long arrivalsLeft;
+    private long bytesLeft;
+
+    LastValues(Feed feed, Dispatcher dispatcher, Rule rule) {
+        this.feed = feed;
+        this.dispatcher = dispatcher;
+        this.queue = feed.subscription().destination();
+        this.rule = rule;
+        this.keys = new LastValueKeys(rule.property);
+        this.index = new LastValueIndex(
+                dispatcher.queueModes().capacity(),
+                feed.keyed()::isSettled,
+                place -> scanOf(place).superseded.add(Place.queueOffset(place)));
+        seenEnds = findLanes();
+        for (Scan scan : scans.values())
+            scan.backlogEnd =
+                    scan.inMemory ? Long.MAX_VALUE : scan.lane.logged().endOffset();
+    }
+
+    Rule rule() {
+        return rule;
+    }
+
+    LastValueIndex index() {
+        return index;
+    }
+
+    /** The message at this offset of the log was imported or moved here, so it may be older than others. */
+    void copied(long physicalOffset, boolean hasStoreTime) {
+        copies.put(physicalOffset, hasStoreTime ? KeyedValue.Origin.COPIED : KeyedValue.Origin.FORWARDED);
+    }
+
+    /** Returns whether a message that was held is superseded. The next {@link #catchUp} then settles it. */
+    boolean cameBack(int priority, long offset, boolean inMemory) {
+        return scanOf(Place.of(priority, offset, inMemory)).superseded.cameBack(offset);
+    }
+
+    /**
+     * Does a bounded step. Returns whether every visible message is indexed now.
+     *
+     * @throws StoreException if the log is full; the next call continues
+     */
+    boolean catchUp() {
+        settle();
+        long ends = findLanes();
+        arrivalsLeft = Math.min(MAX_ARRIVALS_PER_STEP, ends - seenEnds);
+        seenEnds = ends;
+        bytesLeft = BYTES_PER_STEP;
+        boolean isCurrent = finishRound();
+        if (isCurrent) {
+            round++;
+            for (Scan scan : scans.values()) scan.roundEnd = scan.visibleEnd();
+            isCurrent = finishRound();
+        }
+        settle();
+        index.shrinkTo(feed.subscription().unsettled());
+        if (isCurrent && !copies.isEmpty() && !awaitsMessages()) copies.clear(); // these were settled unseen
+        return isCurrent;
+    }
+
+    private boolean awaitsMessages() {
+        return queue.delayedMessages() > 0
+                || queue.lanes().stream().anyMatch(lane -> lane.logged().endOffset() > lane.visibleEnd());
+    }
+
+    private void settle() {
+        for (Scan scan : scans.values()) scan.superseded.settle();
+    }
+
+    private boolean finishRound() {
+        for (Scan scan : scans.values()) if (!scan.advance()) return false;
+        return true;
+    }
+
+    /** Returns the sum of the lanes' ends. */
+    private long findLanes() {
+        long ends = 0;
+        for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
+            if (queue.lane(priority) == null) continue;
+            ends += scanOf(Place.of(priority, 0, false)).visibleEnd();
+            ends += scanOf(Place.of(priority, 0, true)).visibleEnd();
+        }
+        return ends;
+    }
+
+    private Scan scanOf(long place) {
+        return scans.computeIfAbsent(Place.of(Place.priority(place), 0, Place.inMemory(place)), Scan::new);
+    }
+
+    private void warnOfLimit() {
+        if (!dispatcher.queueModes().mayWarnAbout(queue)) return;
+        // an idle queue that was purged frees its keys only in a turn
+        for (Feed other : dispatcher.feeds().values()) if (other.lastValues() != null) dispatcher.ready(other);
+        LOG.warn(
+                "LMQ255 The last-value {} tracks {} keys, and keeps every message of further keys. Remedy: check"
+                        + " that the property '{}' is the intended key, or raise {}",
+                queue,
+                index.size(),
+                rule.property,
+                index.size() >= rule.maxKeys ? "lastValue.maxKeys" : "the heap (-Xmx)");
+    }
+
+    /** The progress in one lane. */
+    private final class Scan {
+        final Lane lane;
+        final boolean inMemory;
+        final SupersededMessages superseded;
+        long next;
+        long roundEnd;
+        long backlogEnd;
+
+        Scan(long place) {
+            this.lane = queue.lane(Place.priority(place));
+            this.inMemory = Place.inMemory(place);
+            this.superseded = new SupersededMessages(feed, dispatcher, lane.priority(), inMemory);
+        }
+
+        long visibleEnd() {
+            return inMemory ? lane.inMemory().endOffset() : lane.visibleEnd();
+        }
+
+        boolean advance() {
+            Cursor cursor = feed.handouts().of(lane.priority(), inMemory).cursor();
+            for (next = cursor.firstUnsettledFrom(next); next < roundEnd; next = cursor.firstUnsettledFrom(next + 1)) {
+                if (bytesLeft <= 0) return false;
+                int bytes = read();
+                if (--arrivalsLeft < 0) bytesLeft -= Math.max(MIN_BYTES_PER_MESSAGE, bytes);
+            }
+            return true;
+        }
+
+        /** Returns the bytes that it has read. */
+        private int read() {
+            StoredMessage message = dispatcher.message();
+            if (!message.loadRow(lane, next, inMemory)) return 0;
+            try {
+                message.load(lane, next, inMemory);
+            } catch (StoreException e) {
+                if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+                return 0; // delivery reports the corruption
+            }
+            KeyedValue.Origin noted = inMemory || copies.isEmpty()
+                    ? null
+                    : copies.remove(message.row().physicalOffset());
+            String key = keys.read(message.buffer(), message.at());
+            Trail trail = dispatcher.trailOf(feed.subscription());
+            // dead letters come from any destination, and each records a failure
+            if (key != null && (trail == null || !trail.isDeadLetter())) {
+                long place = Place.of(lane.priority(), next, inMemory);
+                KeyedValue value = KeyedValue.of(message, place, next < backlogEnd ? 0 : round, noted);
+                if (!index.add(key, value, rule.maxKeys)) warnOfLimit();
+            }
+            return message.size();
+        }
+    }
+}

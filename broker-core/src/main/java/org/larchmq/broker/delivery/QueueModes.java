@@ -1,0 +1,95 @@
+package org.larchmq.broker.delivery;
+
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.journal.MessageEntry;
+import org.larchmq.broker.loop.WarningPace;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSetting;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.store.io.Clock;
+
+/** Tells the feeds which queues are exclusive or keep last values, so that no delivery has to look that up. Shard thread only. */
+@NullMarked
+public final class QueueModes {
+
+    private static final Set<String> SETTINGS = Set.of(
+            DestinationSettings.EXCLUSIVE.name(),
+            DestinationSettings.LAST_VALUE_KEY.name(),
+            DestinationSettings.LAST_VALUE_MAX_KEYS.name());
+
+    private final DestinationPolicy policy;
+    private final Dispatcher dispatcher;
+    private final WarningPace warnings;
+    private final LastValueIndex.Capacity capacity = new LastValueIndex.Capacity();
+
+    QueueModes(DestinationPolicy policy, Dispatcher dispatcher, Clock clock) {
+        this.policy = policy;
+        this.dispatcher = dispatcher;
+        this.warnings = new WarningPace(clock);
+    }
+
+    public void settingChanged(String name) {
+        if (SETTINGS.contains(name)) applyToAll();
+    }
+
+    public void applyToAll() {
+        dispatcher.state().destinations().forEach(this::applyTo);
+    }
+
+    /** A last-value queue needs its feed even without consumers. The caller schedules a commit cycle. */
+    public void applyTo(Destination destination) {
+        if (destination.kind() != DestinationKind.QUEUE) return;
+        Subscription queue = destination.onlySubscription();
+        if (dispatcher.feeds().containsKey(queue) || keepsLastValues(destination))
+            dispatcher.feed(queue).readModes();
+    }
+
+    /** Notes a message that was stored with its original time. One that is not due yet arrives in its turn. */
+    void copied(MessageEntry.MessageStored entry, long physicalOffset) {
+        Destination destination = dispatcher.state().destination(entry.destinationId());
+        if (destination != null
+                && entry.message().deliveryTimeMillis() <= dispatcher.clock().currentTimeMillis())
+            copied(destination, physicalOffset, true);
+    }
+
+    /** Notes an imported or moved message, which must not count as the newest value merely because it has arrived last. */
+    public void copied(Destination destination, long physicalOffset, boolean hasStoreTime) {
+        if (!keepsLastValues(destination)) return;
+        LastValues values = dispatcher.feed(destination.onlySubscription()).lastValues();
+        if (values != null) values.copied(physicalOffset, hasStoreTime);
+    }
+
+    public boolean keepsLastValues(Destination destination) {
+        return mayHave(destination, DestinationSettings.LAST_VALUE_KEY)
+                && policy.of(destination, DestinationSettings.LAST_VALUE_KEY).isPresent();
+    }
+
+    LastValues.@Nullable Rule lastValueRule(Destination destination) {
+        if (!keepsLastValues(destination)) return null;
+        return new LastValues.Rule(
+                policy.of(destination, DestinationSettings.LAST_VALUE_KEY).orElseThrow(),
+                policy.of(destination, DestinationSettings.LAST_VALUE_MAX_KEYS));
+    }
+
+    boolean isExclusive(Destination destination) {
+        return mayHave(destination, DestinationSettings.EXCLUSIVE)
+                && policy.of(destination, DestinationSettings.EXCLUSIVE);
+    }
+
+    private boolean mayHave(Destination destination, DestinationSetting<?> setting) {
+        return destination.kind() == DestinationKind.QUEUE && !destination.isStandIn() && policy.isSet(setting);
+    }
+
+    LastValueIndex.Capacity capacity() {
+        return capacity;
+    }
+
+    boolean mayWarnAbout(Destination queue) {
+        return warnings.permits(queue.name());
+    }
+}

@@ -1,0 +1,104 @@
+package org.larchmq.broker.delivery;
+
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.order.Place;
+import org.larchmq.broker.session.TraceEvent;
+import org.larchmq.broker.state.Cursor;
+import org.larchmq.broker.state.OffsetSet;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.Traffic;
+
+/**
+ * Settles the superseded messages of a last-value queue. One that a consumer or a transaction holds is settled if it comes back.
+ * Shard thread only.
+ */
+@NullMarked
+final class SupersededMessages {
+
+    /** So that the log takes all of them or none. */
+    private static final int MESSAGES_PER_ENTRY = 512;
+
+    private final Feed feed;
+    private final Dispatcher dispatcher;
+    private final int priority;
+    private final boolean inMemory;
+    private final OffsetSet held = new OffsetSet();
+    private long[] due = new long[16];
+    private int dueCount;
+
+    /** For one lane. */
+    SupersededMessages(Feed feed, Dispatcher dispatcher, int priority, boolean inMemory) {
+        this.feed = feed;
+        this.dispatcher = dispatcher;
+        this.priority = priority;
+        this.inMemory = inMemory;
+    }
+
+    void add(long offset) {
+        if (handout().isWithNobody(offset)) markDue(offset);
+        else held.add(offset);
+    }
+
+    /** Returns whether the message is superseded. */
+    boolean cameBack(long offset) {
+        if (!held.contains(offset)) return false;
+        held.remove(offset);
+        markDue(offset);
+        return true;
+    }
+
+    private void markDue(long offset) {
+        if (dueCount == due.length) due = Arrays.copyOf(due, 2 * dueCount);
+        due[dueCount++] = offset;
+    }
+
+    private Handout handout() {
+        return feed.handouts().of(priority, inMemory);
+    }
+
+    /** @throws org.larchmq.store.io.StoreException if the log is full; the next call continues */
+    void settle() {
+        if (!held.isEmpty()) held.removeBelow(handout().cursor().lowWater());
+        Arrays.sort(due, 0, dueCount);
+        while (dueCount > 0) {
+            int from = Math.max(0, dueCount - MESSAGES_PER_ENTRY);
+            settleFrom(from);
+            dueCount = from;
+        }
+    }
+
+    private void settleFrom(int from) {
+        Subscription queue = feed.subscription();
+        Cursor cursor = handout().cursor();
+        Settling settling = new Settling(dispatcher);
+        long[] offsets = new long[dueCount - from];
+        int count = 0;
+        for (int i = from; i < dueCount; i++) {
+            if (cursor.isSettled(due[i])) continue;
+            offsets[count++] = due[i];
+            feed.keyed().reviewRestOf(Place.of(priority, due[i], inMemory));
+            settling.settle(queue, priority, due[i], inMemory);
+        }
+        // settling cannot fail for a message in memory, and makes it unreadable
+        if (inMemory) record(offsets, count);
+        settling.write();
+        if (!inMemory) record(offsets, count);
+    }
+
+    private void record(long[] offsets, int count) {
+        Subscription queue = feed.subscription();
+        queue.destination().count(Traffic.Event.SUPERSEDED, count);
+        for (int i = 0; i < count; i++) {
+            dispatcher
+                    .tracer()
+                    .record(
+                            TraceEvent.Type.DROPPED,
+                            queue,
+                            priority,
+                            offsets[i],
+                            inMemory,
+                            "superseded by a newer value");
+        }
+    }
+}

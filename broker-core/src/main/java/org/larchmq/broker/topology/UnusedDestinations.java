@@ -1,0 +1,125 @@
+package org.larchmq.broker.topology;
+
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Trail;
+import org.larchmq.message.Units;
+import org.larchmq.routing.Route;
+import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the destinations that have been empty and unused for their {@code deleteUnusedAfter}. It samples them, and a counter shows any
+ * use between two samples. A new leader starts the period again. Shard thread only.
+ */
+@NullMarked
+public final class UnusedDestinations {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnusedDestinations.class);
+    private static final long MIN_INTERVAL_MILLIS = 250;
+    private static final long MAX_INTERVAL_MILLIS = 10_000;
+    private static final int DESTINATIONS_PER_STEP = 200;
+
+    private record Idle(long uses, long sinceNanos) {}
+
+    private final Foundation shard;
+    private final DestinationPolicy policy;
+    private final Topology topology;
+    private final Map<Destination, Idle> idle = new HashMap<>();
+    private final ArrayDeque<Destination> unvisited = new ArrayDeque<>(0);
+    private boolean isScheduled;
+
+    public UnusedDestinations(Foundation shard, DestinationPolicy policy, Topology topology) {
+        this.shard = shard;
+        this.policy = policy;
+        this.topology = topology;
+    }
+
+    /** Call it at the start, and when the settings have changed. */
+    public void schedule() {
+        if (isScheduled) return;
+        if (!policy.isSet(DestinationSettings.DELETE_UNUSED_AFTER)) {
+            idle.clear();
+            return;
+        }
+        isScheduled = true;
+        long millis = policy.least(DestinationSettings.DELETE_UNUSED_AFTER) / 4;
+        shard.cycle().runLater(Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, millis)), () -> {
+            idle.keySet().removeIf(Destination::isGone);
+            unvisited.addAll(shard.state().destinations());
+            step();
+        });
+    }
+
+    /** Creates the missing origin of a dead letter again if it may have been deleted as unused. */
+    public void restoreOrigin(Trail trail) {
+        DestinationKind kind = trail.originKind();
+        long period = policy.of(kind.isTopic(), trail.originName(), DestinationSettings.DELETE_UNUSED_AFTER);
+        if (kind != DestinationKind.QUEUE || period == DestinationSettings.NO_LIMIT) return;
+        topology.ownership().requireStorable(kind, trail.originName());
+        topology.destinations().declare(false, trail.originName());
+    }
+
+    private void step() {
+        try {
+            for (int i = 0; i < DESTINATIONS_PER_STEP && !unvisited.isEmpty(); i++) visit(unvisited.remove());
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e; // on a full disk the next sweep tries again
+        }
+        isScheduled = !unvisited.isEmpty();
+        if (isScheduled) shard.cycle().runLater(1, this::step);
+        else schedule();
+    }
+
+    private void visit(Destination destination) {
+        long periodMillis = policy.of(destination, DestinationSettings.DELETE_UNUSED_AFTER);
+        if (periodMillis == DestinationSettings.NO_LIMIT || !isUnused(destination)) {
+            idle.remove(destination);
+            return;
+        }
+        long now = shard.clock().nanoTime();
+        Idle since = idle.merge(
+                destination, new Idle(destination.uses(), now), (last, next) -> last.uses == next.uses ? last : next);
+        if (TimeUnit.NANOSECONDS.toMillis(now - since.sinceNanos) < periodMillis) return;
+        topology.removal().delete(destination);
+        shard.cycle().schedule();
+        LOG.info(
+                "LMQ256 Deleted {}, which was empty and unused for {} (deleteUnusedAfter)",
+                destination,
+                Units.duration(periodMillis));
+    }
+
+    private boolean isUnused(Destination destination) {
+        return !destination.isGone()
+                && !hasOwnLifecycle(destination)
+                && !policy.isDeclared(destination)
+                && destination.positions() == null // RocketMQ clients keep offsets, and read without a handle
+                && shard.state().patterns().matching(destination).isEmpty()
+                && topology.removal().isUnreferenced(destination)
+                && !concernsOtherShards(destination);
+    }
+
+    private static boolean hasOwnLifecycle(Destination destination) {
+        return destination.kind().isTemporary()
+                || destination.isPattern()
+                || destination.isGroupTopic()
+                || destination.isStandIn();
+    }
+
+    private boolean concernsOtherShards(Destination destination) {
+        Ownership ownership = topology.ownership();
+        if (!ownership.isSharded()) return false;
+        Route route = ownership.routes().route(destination.name());
+        return route.isPartitioned() || route.rule().isChanging() || ownership.move() != null;
+    }
+}
