@@ -153,6 +153,22 @@ class MessageRulesTest {
         assertThat(broker.unsettled(name)).isEqualTo(2);
     }
 
+    @ForEveryEntrance
+    void aNewValueReplacesTheLastOne(Entrance entrance) throws Exception {
+        set("lastValue.key", "_AMQ_LVQ_NAME");
+
+        send(Entrance.PLAIN, Map.of("_AMQ_LVQ_NAME", "a"));
+        send(entrance, Map.of("_AMQ_LVQ_NAME", "a"));
+        send(entrance, Map.of("_AMQ_LVQ_NAME", "a", "age", "newest"));
+
+        try (JMSConsumer consumer = context.createConsumer(queue)) {
+            assertThat(receive(consumer).getStringProperty("age")).isEqualTo("newest");
+            assertThat(consumer.receiveNoWait()).isNull();
+        }
+        assertThat(broker.call("destination show", "destination", name).toString())
+                .contains("superseded=2");
+    }
+
     /** AMQP producers wait for credit instead; see ProducerCreditTest. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "AMQP.*")

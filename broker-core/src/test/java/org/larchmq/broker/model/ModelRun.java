@@ -8,7 +8,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.larchmq.broker.bulk.MessageChanges;
 import org.larchmq.broker.bulk.MessageChanges.Change;
@@ -79,6 +81,7 @@ final class ModelRun {
     private SimulatedBroker broker;
     private SimulatedClient producer;
     private int lastNumber;
+    private boolean hasQueueModes;
     /** By message number. */
     private final Map<Integer, Integer> deliveryCounts = new TreeMap<>();
 
@@ -111,6 +114,22 @@ final class ModelRun {
         this.disk = new SimulatedDisk(seed);
     }
 
+    /** Makes queues exclusive, and has them keep last values, in the middle of the run. */
+    ModelRun withQueueModes() {
+        hasQueueModes = true;
+        return this;
+    }
+
+    static Set<String> checkQueueModes(long firstSeed, long lastSeed) {
+        Set<String> covered = new TreeSet<>();
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
+            ModelRun run = new ModelRun(seed).withQueueModes();
+            run.run(400);
+            covered.addAll(run.model.coverage.keySet());
+        }
+        return covered;
+    }
+
     private List<Action> actions() {
         return List.of(
                 new Action(50, this::send),
@@ -123,6 +142,7 @@ final class ModelRun {
                 new Action(3, this::closeSession),
                 new Action(8, this::changeMessages),
                 new Action(4, this::changeSetting),
+                new Action(hasQueueModes ? 6 : 0, this::changeQueueMode),
                 new Action(4, this::seek),
                 new Action(8, this::findAndTrace),
                 new Action(3, this::waitForDays),
@@ -221,6 +241,25 @@ final class ModelRun {
         else dest.maxMessages = set(dest, "limit.messages", 2 + random.nextInt(8));
     }
 
+    private void changeQueueMode() {
+        Dest queue = queueOtherThan(model.destinations.get("DLQ"));
+        List<Copy> copies = queue.queue().copies;
+        // messages that were delayed or parked under the former grouping keep their state; see ExclusiveConsumerTest
+        if (copies.stream().anyMatch(copy -> copy.readyMillis > model.nowMillis)) return;
+        if (oneIn(2)) {
+            queue.exclusive = set(queue, "consumers.exclusive", !queue.exclusive);
+        } else if (queue.ordered || copies.stream().allMatch(copy -> copy.holder == null)) {
+            queue.keepsLastValues = true;
+            set(queue, "lastValue.key", "_AMQ_LVQ_NAME");
+        }
+    }
+
+    private Dest anyDestination() {
+        return hasQueueModes && !oneIn(4)
+                ? queueOtherThan(model.destinations.get("DLQ"))
+                : pick(model.destinations.values());
+    }
+
     // ---- sending
 
     /** A group has one tag and one priority, so that it has one order. So has a topic that drops its oldest message. */
@@ -229,7 +268,7 @@ final class ModelRun {
         String group = oneIn(3) ? null : tag + random.nextInt(2);
         int priority = group == null && !to.dropsOldest && oneIn(3) ? 7 : 4;
         long due = oneIn(8) ? model.nowMillis + DELAY : 0;
-        boolean persistent = mustPersist || to.dropsOldest || due > 0 || !oneIn(4);
+        boolean persistent = mustPersist || to.dropsOldest || to.keepsLastValues || due > 0 || !oneIn(4);
         long expires = oneIn(4) ? model.nowMillis + TIME_TO_LIVE : ReferenceModel.NONE;
         String sentTo = to.name.replaceAll("[*#]", "t" + lastNumber % 3);
         Msg msg = new Msg(++lastNumber, sentTo, tag, group, priority, persistent, due, expires);
@@ -239,8 +278,9 @@ final class ModelRun {
     }
 
     private byte[] encode(Msg msg) {
-        return new Draft()
-                .tag(msg.tag())
+        Draft draft = new Draft();
+        if (msg.lastValueKey() != null) draft.property("_AMQ_LVQ_NAME", msg.lastValueKey());
+        return draft.tag(msg.tag())
                 .key(msg.group())
                 .priority(msg.priority())
                 .persistent(msg.persistent())
@@ -254,7 +294,7 @@ final class ModelRun {
     }
 
     private void send() {
-        Dest to = pick(model.destinations.values());
+        Dest to = anyDestination();
         Msg msg = randomMessage(to, false);
         assertThat(broker.receipt(then -> producer.send(handle(to, msg), encode(msg), then)))
                 .isEqualTo(model.send(to, msg) ? ErrorCode.OK : ErrorCode.LIMIT_REACHED);
@@ -269,7 +309,7 @@ final class ModelRun {
     }
 
     private void openSession() {
-        Dest dest = pick(model.destinations.values());
+        Dest dest = anyDestination();
         boolean hasUnnamed = dest.subs.stream().anyMatch(sub -> sub.name.isEmpty());
         Sub sub = dest.isTopic && oneIn(3) ? subscribe(dest, false, hasUnnamed || oneIn(2)) : pick(dest.subs);
         if (sub.shared || !hasSession(sub)) open(sub);
@@ -291,6 +331,8 @@ final class ModelRun {
         Sub sub = session.sub;
         session.consumerId = ++lastNumber;
         session.lastSequence = 0;
+        sub.consumers.remove(session);
+        sub.consumers.add(session);
         if (sub.dest.isTopic) {
             int flags = (sub.durable ? SimulatedClient.DURABLE : 0) | (sub.shared ? SimulatedClient.SHARED : 0);
             succeed(then -> session.client.subscribe(
@@ -323,6 +365,7 @@ final class ModelRun {
         log(session, "closes");
         session.client.disconnect();
         sessions.remove(session);
+        session.sub.consumers.remove(session);
         if (!session.sub.durable && !hasSession(session.sub)) session.sub.dest.subs.remove(session.sub);
     }
 
@@ -361,7 +404,7 @@ final class ModelRun {
     private void accept(Session session, Delivery delivery) {
         String got = describe(delivery.messageSequence(), delivery.trail());
         log(session, "gets " + got);
-        List<Copy> allowed = model.deliverable(session.sub, session.filter, session);
+        List<Copy> allowed = model.allowed(session.sub, session.filter, session);
         Copy copy = allowed.stream()
                 .filter(each -> each.toString().equals(got))
                 .findFirst()

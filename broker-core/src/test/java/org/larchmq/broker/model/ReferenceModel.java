@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -35,7 +36,13 @@ final class ReferenceModel {
             int priority,
             boolean persistent,
             long dueMillis,
-            long expiresMillis) {}
+            long expiresMillis) {
+
+        /** Null for none. {@link LastValueRun} covers delayed and non-persistent values. */
+        String lastValueKey() {
+            return persistent && dueMillis == 0 && number % 5 > 0 ? "k" + number % 2 : null;
+        }
+    }
 
     record Filter(String selector, Predicate<Copy> test) {
         static final Filter ALL = new Filter("", copy -> true);
@@ -51,6 +58,8 @@ final class ReferenceModel {
         boolean paused;
         boolean ordered = true;
         boolean parks;
+        boolean exclusive;
+        boolean keepsLastValues;
         boolean dropsOldest;
         long maxDeliveries = NONE;
         long retryMillis;
@@ -96,6 +105,9 @@ final class ReferenceModel {
         final boolean durable;
         final boolean shared;
         final Filter filter;
+
+        /** The transactions of the open consumers, oldest consumer first. */
+        final List<Object> consumers = new ArrayList<>();
         /** Unsettled messages, in order of arrival. */
         final List<Copy> copies = new ArrayList<>();
 
@@ -135,6 +147,7 @@ final class ReferenceModel {
         Copy retained;
 
         boolean wasDeadLettered;
+        boolean isSuperseded;
 
         Copy(Msg msg, Sub sub) {
             this.msg = msg;
@@ -227,6 +240,22 @@ final class ReferenceModel {
 
     /** The messages that a transaction may get next: the head of each available group, and the first ungrouped one. */
     List<Copy> deliverable(Sub sub, Filter filter, Object transaction) {
+        return deliverable(sub, filter, transaction, (one, other) -> blocks(one, other, transaction));
+    }
+
+    /** Adds what need not be delivered, but may: a parked message stops an exclusive queue only once its turn has come. */
+    List<Copy> allowed(Sub sub, Filter filter, Object transaction) {
+        return deliverable(
+                sub,
+                filter,
+                transaction,
+                (one, other) -> blocks(one, other, transaction)
+                        && !(sub.dest.exclusive
+                                && one.readyMillis == NONE
+                                && !(filter.test.test(one) && precedes(one, other))));
+    }
+
+    private List<Copy> deliverable(Sub sub, Filter filter, Object transaction, BiPredicate<Copy, Copy> blocks) {
         List<Copy> ready = sub.copies.stream()
                 .filter(copy -> copy.holder == null && copy.readyMillis <= nowMillis && filter.test.test(copy))
                 .toList();
@@ -234,14 +263,19 @@ final class ReferenceModel {
             if (!ready.isEmpty()) covered("paused");
             return List.of();
         }
+        if (sub.dest.exclusive && sub.consumers.get(0) != transaction) {
+            if (!ready.isEmpty()) covered("stood by");
+            return List.of();
+        }
         return ready.stream()
                 .filter(copy -> ready.stream().noneMatch(other -> precedes(other, copy)))
-                .filter(copy -> sub.copies.stream().noneMatch(other -> blocks(other, copy, transaction)))
+                .filter(copy -> sub.copies.stream().noneMatch(other -> blocks.test(other, copy)))
                 .toList();
     }
 
     private static String groupOf(Copy copy) {
-        return copy.sub.dest.ordered ? copy.msg.group : null;
+        if (copy.sub.dest.exclusive) return "all";
+        return copy.sub.dest.ordered || copy.sub.dest.keepsLastValues ? copy.msg.group : null;
     }
 
     private static boolean precedes(Copy one, Copy other) {
@@ -355,6 +389,7 @@ final class ReferenceModel {
 
     /** Applies what the broker does in the background until this time. */
     void advanceTo(long millis) {
+        subs().filter(sub -> sub.dest.keepsLastValues).forEach(this::conflate);
         nowMillis = millis;
         while (!scheduled.isEmpty() && scheduled.get(0).msg.dueMillis <= nowMillis) {
             Scheduled due = scheduled.remove(0);
@@ -373,6 +408,22 @@ final class ReferenceModel {
         }
         subs().filter(sub -> sub.dest.dropsOldest).forEach(this::trim);
         rank++;
+    }
+
+    /** The message that was sent last wins. One that a transaction holds goes when it comes back. */
+    private void conflate(Sub queue) {
+        if (queue.copies.removeIf(copy -> copy.isSuperseded && copy.holder == null)) covered("superseded on return");
+        Map<String, Copy> newest = new TreeMap<>();
+        for (Copy copy : queue.copies) {
+            if (copy.isSuperseded || copy.msg.lastValueKey() == null || !copy.reason.isEmpty()) continue;
+            newest.merge(copy.msg.lastValueKey(), copy, (earlier, later) -> {
+                boolean isStale = later.msg.number < earlier.msg.number;
+                covered(isStale ? "old value came back" : "superseded");
+                (isStale ? later : earlier).isSuperseded = true;
+                return isStale ? earlier : later;
+            });
+        }
+        queue.copies.removeIf(copy -> copy.isSuperseded && copy.holder == null);
     }
 
     private boolean isExpired(Copy copy) {
@@ -407,6 +458,8 @@ final class ReferenceModel {
         subs().forEach(sub -> {
             sub.copies.removeIf(copy -> !copy.msg.persistent && copy.origin == null);
             sub.copies.forEach(copy -> copy.holder = null);
+            sub.copies.forEach(copy -> copy.isSuperseded = false);
+            sub.consumers.clear();
         });
     }
 }

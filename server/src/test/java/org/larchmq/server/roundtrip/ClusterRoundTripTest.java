@@ -76,7 +76,7 @@ class ClusterRoundTripTest {
                 AdministeredBroker other = main.shard("b", Expectation.configured(directory.resolve("b")))) {
             Expectation expectation = fill(main, seed);
             for (String shard : new String[] {"b", "main"}) {
-                run(other, "placement set > --shards " + shard + " --no-wait");
+                run(other, "placement set > --shards " + shard + " --no-wait --force"); // for the last-value queue
                 SeededContents.until(() -> !phase(main).matches("preparing|sealing"));
                 if (shard.equals("b")) run(other, "placement release > --yes"); // main's backlog holds b back
                 SeededContents.until(() -> phase(main).equals("stable"));

@@ -140,13 +140,28 @@ final class Observation {
             until(() -> broker.items("schedule list").stream()
                     .noneMatch(each -> each.get("id").equals(delayed.get("id"))));
         }
-        for (String queue : List.of("orders", "ledger")) {
+        useQuotes();
+        for (String queue : List.of("orders", "ledger", SeededContents.QUOTES)) {
             try (JMSContext context = SeededContents.connect(broker, "")) {
                 consumeAndReplay(
                         Json.of("queue", queue), context, () -> context.createConsumer(context.createQueue(queue)));
             }
         }
         for (Map<String, Object> each : subscriptions()) consumeAndReplay(each);
+    }
+
+    private void useQuotes() throws IOException {
+        try (JMSContext context = SeededContents.connect(broker, "");
+                JMSConsumer active = context.createConsumer(context.createQueue(SeededContents.QUOTES));
+                JMSConsumer standby = context.createConsumer(context.createQueue(SeededContents.QUOTES))) {
+            SeededContents.quote(context, "isin-0", "quote-9", 4);
+            assertThat(read(Json.of("queue", SeededContents.QUOTES)))
+                    .map(each -> each.fields().get("body"))
+                    .containsExactlyInAnyOrder("quote-7", "quote-8", "quote-9");
+            assertThat(standby.receiveNoWait()).isNull();
+            assertThat(active.receiveBody(String.class, 60_000)).isEqualTo("quote-9");
+            context.commit();
+        }
     }
 
     private void consumeAndReplay(Map<String, Object> subscription) throws Exception {

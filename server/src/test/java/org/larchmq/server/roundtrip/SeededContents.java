@@ -35,6 +35,7 @@ final class SeededContents {
                   retention.time: 30d
             """;
     static final String LABEL = "label";
+    static final String QUOTES = "quotes";
 
     /** Starts the label of a non-persistent message. */
     static final String NON_PERSISTENT = "non-persistent-";
@@ -103,6 +104,7 @@ final class SeededContents {
         broker.call("destination pause", "destination", "archive");
         set("archive", "limit.messages", "1");
         schedule();
+        sendQuotes();
         try (Shop shop = new Shop(broker.port())) {
             shop.prepare("undecided", 1);
         }
@@ -145,6 +147,30 @@ final class SeededContents {
                                 : context.createSharedDurableConsumer(topic, each.name(), each.selector()));
             }
         }
+    }
+
+    /** Leaves three last values in an exclusive queue, and an older one among the dead letters. */
+    private void sendQuotes() throws Exception {
+        set(QUOTES, "lastValue.key", "isin");
+        set(QUOTES, "consumers.exclusive", "true");
+        set(QUOTES, "deleteUnusedAfter", "1d");
+        set(QUOTES, "retention.time", "7d");
+        try (JMSContext context = connect(broker, "")) {
+            for (int i = 0; i < 9; i++) {
+                // another producer updates the first key, and a replay cannot order their commits across priorities
+                quote(context, "isin-" + i % 3, "quote-" + i, i % 3 == 0 ? 4 : random.nextInt(3));
+                if (i == 2) settle(context, context.createConsumer(context.createQueue(QUOTES)));
+            }
+        }
+    }
+
+    static void quote(JMSContext context, String isin, String label, int priority) {
+        context.createProducer()
+                .setProperty("isin", isin)
+                .setProperty(LABEL, label)
+                .setPriority(priority)
+                .send(context.createQueue(QUOTES), label);
+        context.commit();
     }
 
     static void pay(JMSContext context, String id) throws JMSException {

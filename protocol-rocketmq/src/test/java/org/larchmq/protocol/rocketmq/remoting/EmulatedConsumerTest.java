@@ -278,6 +278,29 @@ class EmulatedConsumerTest {
     }
 
     @Test
+    void anExclusiveQueueServesOneClientUntilItLeaves() throws IOException {
+        client.socket.close();
+        FeatureLevels.set(cluster, FeatureLevel.V3);
+        ShardedCluster.get(cluster.onShard(
+                "main",
+                shard -> shard.administrator().changes().set("queue://" + topic, "consumers.exclusive", "true")));
+        var first = new RawRemotingClient(connect(), "%QUEUE%" + topic)
+                .named("first")
+                .subscribe("*");
+        first.send("a", Map.of());
+        long offset = first.committed();
+        assertThat(first.pull(offset).body()).isEqualTo("a");
+        var second = new RawRemotingClient(connect(), "%QUEUE%" + topic)
+                .named("second")
+                .subscribe("*");
+        second.send("b", Map.of());
+
+        assertThat(second.tryPull(second.committed()).code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
+        first.socket.close();
+        assertThat(second.pull(second.committed()).body()).isEqualTo("a");
+    }
+
+    @Test
     void broadcastingNeedsNoRetention() throws IOException {
         FeatureLevels.set(cluster, FeatureLevel.V3);
         ShardedCluster.get(cluster.onShard(

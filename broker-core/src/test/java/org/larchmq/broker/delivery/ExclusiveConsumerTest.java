@@ -1,0 +1,77 @@
+package org.larchmq.broker.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.PricesQueue;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.message.BranchId;
+
+class ExclusiveConsumerTest extends PricesQueue {
+
+    @Test
+    void theSuccessorWaitsForWhatItsPredecessorHolds() {
+        set("consumers.exclusive", "true");
+        SimulatedClient first = consume(2);
+        SimulatedClient second = consume(10);
+        second.ask(1);
+        send(new Draft(), new Draft().key("g"), new Draft().persistent(false));
+        assertThat(first.events).as("recalls").isEmpty();
+        succeed(then -> first.closeConsumer(1, 1, then));
+        assertThat(received(second)).isEmpty();
+        acknowledge(first, 1);
+        assertThat(received(second)).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void aPreparedBranchHoldsBackTheRestAcrossACrash() {
+        set("consumers.exclusive", "true");
+        send(new Draft(), new Draft());
+        BranchId branch = prepare(consume(1), List.of(), new long[] {1, 1, 1});
+        crash();
+        SimulatedClient next = consume(10);
+        assertThat(received(next)).isEmpty();
+        succeed(then -> producer.rollbackBranch(branch, then));
+        assertThat(received(next)).containsExactly(1L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupKeepsItsBackOffAndOrderWhenTheSettingChanges(boolean wasExclusive) {
+        set("consumers.exclusive", "" + wasExclusive);
+        set("redelivery.delays", "1min");
+        send(new Draft().key("g"));
+        SimulatedClient consumer = consume(10);
+        fail(consumer, 1);
+        send(new Draft().key("g"));
+        set("consumers.exclusive", "" + !wasExclusive);
+        send(new Draft().key("g"));
+        assertThat(received(consumer)).containsExactly(1L);
+        broker.advance(61_000);
+        assertThat(received(consumer)).containsExactly(1L, 1L, 2L, 3L);
+    }
+
+    @Test
+    void aParkedMessageStopsTheQueueUntilAnOperatorDecides() {
+        set("consumers.exclusive", "true");
+        set("ordering.exhausted", "park");
+        set("redelivery.maxDeliveries", "1");
+        send(new Draft());
+        fail(consume(1), 1);
+        send(new Draft());
+        crash();
+        SimulatedClient consumer = consume(10);
+        var keys = new KeyAdministration(broker.dispatcher(), new Redeliveries(broker.dispatcher()));
+        assertThat(keys.list(prices().subscriptions(), 0, 10).items())
+                .singleElement()
+                .asString()
+                .contains("exclusive", "parked");
+        keys.deadLetter(prices().onlySubscription(), "exclusive");
+        send(new Draft());
+        assertThat(received(consumer)).containsExactly(2L, 3L);
+    }
+}

@@ -1,0 +1,190 @@
+package org.larchmq.broker.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.find.Searches;
+import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.session.TraceEvent;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.shard.CapturedLog;
+import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.PricesQueue;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.Traffic;
+import org.larchmq.message.BranchId;
+
+class LastValuesTest extends PricesQueue {
+
+    @BeforeEach
+    void keepLastValues() {
+        set("lastValue.key", KEY);
+    }
+
+    @Test
+    void supersededMessagesAreCountedAndTraced() {
+        set("trace", "on");
+        send(price("a"), price("b"), new Draft(), new Draft(), price("a"));
+        broker.advance(2_000);
+        assertThat(prices().counted(Traffic.Event.SUPERSEDED)).isOne();
+        assertThat(Searches.trace(broker, "ID:1-1"))
+                .extracting(TraceEvent::detail)
+                .contains("superseded by a newer value");
+        assertThat(received(consume(10))).containsExactly(2L, 3L, 4L, 5L);
+    }
+
+    @Test
+    void keysAreComparedAsWholeTexts() {
+        String start = "x".repeat(2_000);
+        send(price(start + 1), price(start + 2), price(start + 1), price("7"));
+        send(SimulatedClient.with(KEY, 7L, encode(new Draft())));
+        assertThat(waiting()).containsExactly(2L, 3L, 5L);
+    }
+
+    @Test
+    void aLongBacklogIsReducedBeforeAnythingIsDelivered() {
+        broker.administer(admin -> admin.changes().unset("queue://prices", ""));
+        for (int i = 0; i < 5_000; i++) producer.send(producer.queue("prices"), encode(price("k" + i % 2)), code -> {});
+        broker.run();
+        settings = settings.with(DestinationSettings.LAST_VALUE_KEY, KEY);
+        crash();
+        assertThat(received(consume(10))).containsExactly(4_999L, 5_000L);
+    }
+
+    @Test
+    void aNonPersistentBacklogDoesNotReplaceStoredValues() {
+        set("lastValue.key", "none");
+        send(
+                price("a"),
+                price("a").persistent(false),
+                price("a").persistent(false),
+                price("b").persistent(false),
+                price("b"));
+        set("lastValue.key", KEY);
+        assertThat(waiting()).containsExactly(1L, 3L, 5L);
+    }
+
+    @Test
+    void theLatestSendWinsAfterTheClockWasSetBack() {
+        send(price("a"));
+        consume(1);
+        clock.setForwardMillis(-60_000);
+        send(price("a"));
+        crash();
+        assertThat(waiting()).endsWith(2L);
+        send(price("a"));
+        assertThat(waiting()).containsExactly(3L);
+    }
+
+    @Test
+    void redrivenAndImportedOldValuesAreDropped() {
+        set("redelivery.maxDeliveries", "1");
+        long storedAt = clock.currentTimeMillis();
+        byte[] old = encode(price("a"));
+        send(old);
+        fail(consume(1), 1);
+        send(price("a"));
+        redrive();
+        importCopy(old, storedAt);
+        assertThat(waiting()).containsExactly(2L);
+        importCopy(old, 0);
+        assertThat(waiting()).containsExactly(2L);
+    }
+
+    @Test
+    void aScheduledValueCountsFromItsDeliveryTime() {
+        send(price("a").dueAfter(1_000), price("a"));
+        assertThat(waiting()).containsExactly(2L);
+        broker.advance(2_000);
+        assertThat(waiting()).containsExactly(1L);
+    }
+
+    @Test
+    void aGroupStopsWaitingForTheRedeliveryOfASupersededMessage() {
+        set("redelivery.delays", "1h");
+        send(price("a").key("g"));
+        SimulatedClient consumer = consume(10);
+        fail(consumer, 1);
+        broker.advance(100);
+        send(price("a").key("g"));
+        broker.advance(100);
+        assertThat(received(consumer)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aPreparedBranchKeepsItsSupersededMessageUntilItRollsBack() {
+        send(price("a"));
+        BranchId branch = prepare(consume(1), List.of(), new long[] {1, 1, 1});
+        send(price("a"));
+        crash();
+        assertThat(waiting()).containsExactly(1L, 2L);
+        succeed(then -> producer.rollbackBranch(branch, then));
+        assertThat(waiting()).containsExactly(2L);
+    }
+
+    @Test
+    void keysBeyondTheLimitKeepAllMessagesUntilOthersAreConsumed() {
+        set("lastValue.maxKeys", "1");
+        try (CapturedLog log = new CapturedLog(LastValues.class)) {
+            send(price("a"), price("a"), price("b"), price("b"));
+            assertThat(log.lines()).singleElement().asString().contains("LMQ255", "lastValue.maxKeys");
+        }
+        acknowledge(consume(1), 1);
+        send(price("c"), price("c"));
+        assertThat(waiting()).containsExactly(3L, 4L, 6L);
+        set("lastValue.maxKeys", "2");
+        assertThat(waiting()).containsExactly(4L, 6L);
+    }
+
+    @Test
+    void aListingEndsAndMissesNoKeyWhileAllAreUpdated() {
+        Runnable update = () -> send(price("a"), price("b"), price("c").priority(lastNumber == 0 ? 4 : 9));
+        update.run();
+        assertThat(list(1, update)).map(number -> number % 3).containsOnly(0L, 1L, 2L);
+    }
+
+    @Test
+    void aFullLogOnlyPostponesTheRemoval() {
+        send(price("a"));
+        SimulatedClient consumer = consume(1);
+        send(price("a"));
+        broker.fillTheLog(disk, 1_000_000);
+        consumer.giveBack(false, reply -> {}, new long[] {1, 1, 1});
+        consumer.credit(1, 10);
+        broker.run();
+        assertThat(prices().counted(Traffic.Event.SUPERSEDED)).isZero();
+        disk.capacity(1L << 40);
+        for (int i = 0; i < 5; i++) broker.advance(1_000);
+        assertThat(received(consumer)).containsExactly(1L, 2L);
+        assertThat(prices().counted(Traffic.Event.SUPERSEDED)).isOne();
+    }
+
+    @Test
+    void aRareKeyDoesNotKeepTheLogOfAFrequentOne() {
+        send(price("rare"));
+        for (int i = 0; i < 500; i++) {
+            send(price("frequent").bodyBytes(10_000));
+            broker.advance(1_000);
+        }
+        assertThat(broker.shard.log().endOffset() - broker.shard.log().startOffset())
+                .isLessThan(1 << 20);
+        assertThat(waiting()).containsExactly(1L, 501L);
+        send(price("rare"));
+        assertThat(waiting()).containsExactly(501L, 502L);
+    }
+
+    @Test
+    void settingsThatCannotHoldAreRefused() {
+        assertThatThrownBy(() -> set("persistence", "as-sent")).hasMessageContaining("implied by lastValue.key");
+        assertThatThrownBy(() -> set("ordering", "none")).hasMessageContaining("implied by lastValue.key");
+        assertThatThrownBy(() -> set("lastValue.key", "JMSCorrelationID")).hasMessageContaining("not a header");
+        assertThatThrownBy(() -> set("lastValue.key", "true")).hasMessageContaining("one message property");
+        assertThatThrownBy(() -> broker.administer(admin -> admin.changes().set("topic://a.>", "lastValue.key", KEY)))
+                .hasMessageContaining("only to queues");
+        broker.limitFeatureLevel(FeatureLevel.V2);
+        assertThatThrownBy(() -> set("lastValue.key", "isin")).hasMessageContaining("feature level 3");
+    }
+}

@@ -1,0 +1,204 @@
+package org.larchmq.broker.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.PricesQueue;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.Traffic;
+import org.larchmq.message.BranchId;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageLayout;
+
+/**
+ * Sends values through every entrance, from many producers with wrong clocks, and brings old ones back. After each step, the value of
+ * each key that became visible last must be in the queue, unless a consumer has taken it out. A sent value must leave no other waiting.
+ */
+final class LastValueRun extends PricesQueue {
+
+    private record Value(long number, String key, byte[] message, long storedAtMillis) {}
+
+    private final Random random;
+    private final Map<Long, Value> values = new HashMap<>();
+    private final Map<String, Value> newest = new HashMap<>();
+    private final List<Value> exported = new ArrayList<>();
+    private final Map<BranchId, Value> prepared = new LinkedHashMap<>();
+    private final List<SimulatedClient> holders = new ArrayList<>();
+    private final List<String> history = new ArrayList<>();
+    private boolean isOn;
+
+    private LastValueRun(long seed) {
+        random = new Random(seed * 0x9E3779B97F4A7C15L);
+    }
+
+    static void check(long firstSeed, long lastSeed) {
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
+            LastValueRun run = new LastValueRun(seed);
+            try {
+                run.run();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage() + "\nafter: " + run.history, e);
+            }
+        }
+    }
+
+    private void run() {
+        producer.queue("prices");
+        producer.queue("DLQ");
+        set("redelivery.maxDeliveries", "2");
+        for (int step = 0; step < 200; step++) {
+            if (step == 20) set("lastValue.key", KEY);
+            isOn = step >= 20;
+            step();
+            broker.advance(1 + random.nextInt(3));
+            List<Long> waiting = waiting();
+            for (Value value : newest.values())
+                assertThat(waiting).as("newest value").contains(value.number);
+        }
+    }
+
+    private void step() {
+        switch (random.nextInt(16)) {
+            case 0, 1, 2 -> sendValue();
+            case 3 -> commitTwo();
+            case 4 -> {
+                Value value = next("prepare", 0);
+                prepared.put(prepare(producer, List.of(value.message)), value);
+            }
+            case 5 -> prepared.keySet().stream().findFirst().ifPresent(this::decide);
+            case 6 -> schedule();
+            case 7, 8 -> receive();
+            case 9, 10, 11 -> settle();
+            case 12 -> {
+                history.add("redrive");
+                redrive();
+            }
+            case 13 -> importOld();
+            case 14 -> restart();
+            default -> relocate();
+        }
+    }
+
+    private Value next(String how, long delayMillis) {
+        String key = "k" + random.nextInt(3);
+        int priority = random.nextInt(4) == 0 ? 7 : 4;
+        byte[] message = encode(price(key)
+                .priority(priority)
+                .dueAfter(delayMillis)
+                .persistent(!isOn || random.nextBoolean())
+                .stampedAhead(random.nextInt(4) == 0 ? random.nextInt(200_000) - 100_000 : 0));
+        history.add(how + " " + lastNumber + " " + key + " p" + priority);
+        values.put(lastNumber, new Value(lastNumber, key, message, clock.currentTimeMillis() + delayMillis));
+        return values.get(lastNumber);
+    }
+
+    private void sendValue() {
+        Value value = next("send", 0);
+        send(value.message);
+        arrived(value);
+        exported.add(value);
+    }
+
+    private void arrived(Value value) {
+        newest.put(value.key, value);
+        if (!isOn) return;
+        List<Long> unheld = waiting();
+        holders.forEach(holder -> unheld.remove(received(holder).get(0)));
+        assertThat(unheld)
+                .filteredOn(number -> values.get(number).key.equals(value.key))
+                .as("values of one key")
+                .containsExactly(value.number);
+    }
+
+    private void commitTwo() {
+        List<Value> both = List.of(next("commit", 0), next("commit", 0));
+        for (Value value : both) ByteBuffer.wrap(value.message).putLong(MessageLayout.PRODUCER_ID, lastNumber);
+        List<Integer> handles = Collections.nCopies(2, producer.queue("prices"));
+        succeed(then -> producer.commit(
+                lastNumber, handles, both.stream().map(Value::message).toList(), then));
+        newest.put(both.get(0).key, both.get(0));
+        arrived(both.get(1));
+    }
+
+    private void decide(BranchId branch) {
+        Value value = prepared.remove(branch);
+        if (random.nextInt(3) == 0) {
+            succeed(then -> producer.rollbackBranch(branch, then));
+            return;
+        }
+        history.add("XA commit " + value.number);
+        succeed(then -> producer.commitBranch(branch, false, then));
+        arrived(value);
+        // an import is ordered by store time, and this value was stored before its commit
+        exported.removeIf(other -> other.storedAtMillis >= value.storedAtMillis);
+    }
+
+    private void schedule() {
+        Value value = next("schedule", 1_000);
+        send(value.message);
+        sendValue();
+        broker.advance(2_000);
+        newest.put(value.key, value);
+    }
+
+    private void receive() {
+        SimulatedClient client = consume(1);
+        history.add("receive " + received(client));
+        if (client.deliveries.isEmpty()) client.disconnect();
+        else holders.add(client);
+    }
+
+    private void settle() {
+        if (holders.isEmpty()) return;
+        SimulatedClient client = holders.remove(random.nextInt(holders.size()));
+        Value value = values.get(received(client).get(0));
+        long deadLetters = prices().counted(Traffic.Event.DEAD_LETTERED);
+        boolean acknowledges = random.nextInt(4) == 0;
+        history.add((acknowledges ? "acknowledge " : "fail ") + value.number);
+        if (acknowledges) acknowledge(client, 1);
+        else fail(client, 1);
+        client.disconnect();
+        if (acknowledges || prices().counted(Traffic.Event.DEAD_LETTERED) > deadLetters)
+            newest.remove(value.key, value);
+    }
+
+    private void importOld() {
+        if (exported.isEmpty()) return;
+        Value value = exported.remove(random.nextInt(exported.size()));
+        history.add("import " + value.number);
+        importCopy(value.message, value.storedAtMillis);
+    }
+
+    private void restart() {
+        history.add("restart");
+        if (random.nextBoolean()) {
+            crash();
+        } else {
+            holders.forEach(SimulatedClient::disconnect);
+            broker.stop();
+            start();
+        }
+        holders.clear();
+    }
+
+    /** Writes several segments of consumed messages, so that the log moves the waiting values to its end. */
+    private void relocate() {
+        history.add("relocate");
+        SimulatedClient other = broker.connect("");
+        succeed(then -> other.consume(1, DestinationKind.QUEUE, "filler", "", 100, then));
+        for (int i = 1; i <= 30; i++) {
+            broker.receipt(then -> other.send(other.queue("filler"), encode(new Draft().bodyBytes(10_000)), then));
+            acknowledge(other, i);
+            broker.advance(1_000);
+        }
+        other.disconnect();
+    }
+}

@@ -1,0 +1,120 @@
+package org.larchmq.broker.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.routing.SlotTable;
+
+class SingleShardQueuesTest extends ShardScenario {
+
+    private void move(String pattern, String... owners) {
+        admin(admin -> admin.set(pattern, List.of(owners), SlotTable.By.NAME, false, OptionalInt.of(0), false));
+        for (int i = 0; i < 100 && !admin(PlacementAdmin::moveProgress).isDone(); i++) shards.advance(500);
+        assertThat(admin(PlacementAdmin::moveProgress).isDone()).isTrue();
+    }
+
+    private void price(String shard, String key, long delayMillis) {
+        store(
+                shard,
+                DestinationKind.QUEUE,
+                "prices",
+                new Draft().property("isin", key).dueAfter(delayMillis));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.b, a.b, a.b", "a.b, >, a.b", "a.*, a.b, a.b", "*.b.>, a.>, a.>", "'#', a.b.>, a.b.>"})
+    void placementByKeyIsRefusedInEitherOrder(String queues, String placed, String remedy) {
+        shards.set("queue://" + queues, "consumers.exclusive", "true");
+        assertThatThrownBy(() -> place(placed, "b", "c")).hasMessageContainingAll("consumers.exclusive", "--by name");
+        shards.set("queue://" + queues, "consumers.exclusive", "false");
+        place(placed, "b", "c");
+        assertThatThrownBy(() -> shards.set("queue://" + queues, "lastValue.key", "isin"))
+                .hasMessageContaining("larchmq placement set '" + remedy + "' --shards b,c --by name --move");
+        move(remedy, "b", "c");
+        shards.set("queue://" + queues, "lastValue.key", "isin");
+    }
+
+    @Test
+    void narrowerRulesAvoidTheConflictAndCannotBeRemoved() {
+        shards.set("queue://a.b", "consumers.exclusive", "true");
+        move("a.b", "b");
+        place("a.>", "b", "c");
+        assertRefused(admin -> admin.unset("a.b", true, false), "by key");
+        shards.set("queue://x.>", "lastValue.key", "isin");
+        shards.set("queue://x.y", "lastValue.key", "none");
+        place("x.y", "b", "c");
+        assertThatThrownBy(() -> shards.await(shards.broker("main")
+                        .shard
+                        .administrator()
+                        .submit(admin -> admin.changes().unset("queue://x.y", ""))))
+                .hasMessageContaining("by key");
+    }
+
+    @Test
+    void aQueueWithPartsOnOtherShardsIsRefused() {
+        assertThatThrownBy(() -> shards.set("queue://DLQ", "consumers.exclusive", "true"))
+                .hasMessageContaining("every shard");
+        price("main", "a", 3_600_000);
+        place("prices", "b");
+        assertThatThrownBy(() -> shards.set("queue://prices", "lastValue.key", "isin"))
+                .hasMessageContaining("placement prune 'prices'");
+        move("prices", "b");
+        shards.set("queue://prices", "lastValue.key", "isin");
+        assertRefused(admin -> admin.drain("b", false, false), "--move");
+    }
+
+    @Test
+    void valuesMoveAndAreStillReplaced() {
+        shards.set("queue://#", "ordering", "none");
+        shards.set("queue://prices", "lastValue.key", "isin");
+        price("main", "a", 0);
+        price("main", "b", 0);
+        price("main", "c", 0);
+        price("main", "c", 100_000);
+        move("prices", "b");
+        price("b", "a", 0);
+        shards.advance(100_000);
+        assertThat(consume("b", "prices").deliveries)
+                .map(SimulatedClient.Delivery::messageSequence)
+                .containsExactly(2L, 5L, 4L);
+    }
+
+    @Test
+    void oldValuesThatMoveLateDoNotReplaceNewOnes() {
+        shards.set("queue://prices", "lastValue.key", "isin");
+        price("main", "a", 0);
+        price("main", "a", 20_000);
+        price("main", "b", 0);
+        admin(admin -> admin.set("prices", List.of("b"), null, true, false));
+        admin(admin -> admin.release("prices", false));
+        shards.advance(30_000);
+        price("b", "a", 0);
+        price("b", "b", 0);
+        move("prices", "b");
+        assertThat(consume("b", "prices").deliveries)
+                .map(SimulatedClient.Delivery::messageSequence)
+                .containsExactly(4L, 5L);
+    }
+
+    @Test
+    void onlyWholeDestinationsAreDeletedAsUnused() {
+        place("parts", "b", "c");
+        place("whole", "b");
+        assertThatThrownBy(() -> shards.set("queue://parts", "deleteUnusedAfter", "1s"))
+                .hasMessageContaining("by key");
+        shards.set("queue://#", "deleteUnusedAfter", "1s");
+        consume("b", "parts").disconnect();
+        consume("b", "whole").disconnect();
+        shards.advance(5_000);
+        assertThat(state("b").destinations()).map(Destination::name).containsExactly("parts");
+    }
+}
