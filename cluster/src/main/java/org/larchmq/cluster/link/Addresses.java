@@ -1,6 +1,8 @@
 package org.larchmq.cluster.link;
 
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /** Reads and writes where brokers are reached: {@code host:port}, with an IPv6 address in brackets. */
 public final class Addresses {
@@ -45,5 +47,12 @@ public final class Addresses {
                 given.matches("([^:]*|\\[.*]):[^:]*") ? given : text(given.replaceAll("^\\[(.*)]$", "$1"), usualPort);
         parse(address);
         return address;
+    }
+
+    /** Returns the address without a lookup if its host is an IP address; empty for a name. */
+    public static Optional<InetSocketAddress> literal(String text) {
+        InetSocketAddress named = parse(text);
+        return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(named.getHostString()))
+                .map(host -> new InetSocketAddress(host, named.getPort()));
     }
 }

@@ -1,7 +1,5 @@
 package org.larchmq.cluster.member;
 
-import io.netty.util.NetUtil;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -68,9 +66,8 @@ final class AddressAliases {
     private Optional<InetSocketAddress> resolved(String address) {
         Lookup lookup = lookups.get(address);
         if (lookup == null) {
-            InetSocketAddress named = Addresses.parse(address);
-            InetAddress literal = NetUtil.createInetAddressFromIpAddressString(named.getHostString());
-            if (literal != null) return Optional.of(new InetSocketAddress(literal, named.getPort()));
+            Optional<InetSocketAddress> literal = Addresses.literal(address);
+            if (literal.isPresent()) return literal;
             lookup = new Lookup();
             lookups.put(address, lookup);
             refresh(address, lookup);

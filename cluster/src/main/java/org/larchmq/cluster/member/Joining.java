@@ -184,7 +184,7 @@ final class Joining {
         if (!other.clusterName().equals(self.clusterName())) {
             return "the broker at " + self.address() + " belongs to cluster '" + self.clusterName()
                     + "', and the one at " + other.address() + " to cluster '" + other.clusterName()
-                    + "'. Remedy: give the brokers of one cluster the same --cluster, and only seeds of that cluster";
+                    + "'. Remedy: give all brokers of a cluster the same --cluster, and only seeds of that cluster";
         }
         boolean areStrangers = self.clusterId() != 0 && other.clusterId() != 0 && self.clusterId() != other.clusterId();
         if (areStrangers) {
