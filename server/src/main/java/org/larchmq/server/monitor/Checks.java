@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
@@ -47,6 +48,15 @@ final class Checks {
     }
 
     static Check ready(Reading reading) {
+        Optional<ShardHealth> refusing = reading.shard().filter(ShardHealth::refusesClients);
+        if (reading.isReady() && refusing.isPresent()) {
+            return Check.of(
+                    Name.READY,
+                    false,
+                    true,
+                    "The shard was restored or recreated, and refuses clients",
+                    "Run 'larchmq shard replace " + refusing.get().name() + "'");
+        }
         String detail = switch (reading.phase()) {
             case RECOVERING ->
                 "The broker is recovering its data (" + reading.recoveredPercent() + " % of the log read)";

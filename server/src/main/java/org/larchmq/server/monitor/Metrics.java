@@ -103,7 +103,12 @@ public final class Metrics {
         out.gauge(
                 "larchmq_ready",
                 "1 when clients are served here or redirected to a leader.",
-                reading.isReady() ? 1 : 0);
+                reading.isReady()
+                                && reading.shard()
+                                        .filter(ShardHealth::refusesClients)
+                                        .isEmpty()
+                        ? 1
+                        : 0);
         out.gauge(
                 "larchmq_serving",
                 "1 when this broker is standalone or the leader, and serves clients.",

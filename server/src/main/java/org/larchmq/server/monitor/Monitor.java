@@ -102,7 +102,8 @@ public final class Monitor {
                 figures,
                 cluster,
                 certificate,
-                broker.filter(running -> withFigures && cluster.isPresent()).flatMap(ShardHealth::read),
+                broker.filter(running -> cluster.isPresent())
+                        .flatMap(withFigures ? ShardHealth::read : ShardHealth::readStatus),
                 broker.filter(running -> withFigures).flatMap(running -> Node.await(running.replicaStore())));
     }
 

@@ -54,6 +54,20 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
         return Optional.of(new ShardHealth(broker.shardName(), shards, pending));
     }
 
+    /** Has only what {@link #refusesClients} needs. */
+    static Optional<ShardHealth> readStatus(Inspection broker) {
+        return Optional.of(new ShardHealth(broker.shardName(), Node.await(broker.shards()), Optional.empty()));
+    }
+
+    /** Whether this shard waits for its replacement. A main that its own shards recognize goes on serving them. */
+    boolean refusesClients() {
+        return shards.stream()
+                .filter(own -> own.shard().name().equals(name) && own.awaitsReplacement())
+                .anyMatch(own -> !name.equals(ShardInfo.MAIN)
+                        || shards.size() == 1
+                        || own.leader().isEmpty());
+    }
+
     private static Pending pendingOn(Administrator shard) {
         List<TransactionView> inDoubt = shard.transactionsInDoubt();
         return new Pending(

@@ -99,7 +99,8 @@ final class ShardedOverview {
     private static String remedyForMissing(String shard) {
         return shard.equals(Routes.MAIN)
                 ? "start shard 'main', or restore and replace it as docs/operate/backup.md describes"
-                : ShardDirectory.remedyForUnreachable(shard);
+                : "an election takes a few seconds; if this lasts longer, "
+                        + ShardDirectory.remedyForUnreachable(shard);
     }
 
     /** Adds what the first unfinished placement change waits for. */

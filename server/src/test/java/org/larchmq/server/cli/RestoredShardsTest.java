@@ -53,6 +53,8 @@ class RestoredShardsTest {
             try (var copyOfB = restore("rehearsal", "b", "127.0.0.1:" + silent.getLocalPort());
                     var copy = restore("rehearsal", "main", copyOfB.clusterAddress(), b.clusterAddress())) {
                 assertThat(log.list).noneMatch(line -> line.getMessage().contains("LMQ575"));
+                eventually(
+                        () -> assertThat(copy.larchmq("check", "ready").out()).contains("refuses clients"));
                 eventually(() -> run(copy, "shard replace main"));
                 eventually(() -> run(copy, "shard replace b"));
                 eventually(() -> run(copy, "destination show topic://t"));
@@ -82,7 +84,10 @@ class RestoredShardsTest {
                 run(restored, "export --shard b topic://t --file " + saved);
                 assertThat(saved).content().contains("payment");
                 run(restored, purge.replace("'", "") + " --yes");
+                assertThat(restored.get("/health/ready").statusCode()).isEqualTo(503);
                 run(main, "shard replace b");
+                eventually(() ->
+                        assertThat(restored.get("/health/ready").statusCode()).isEqualTo(200));
             }
         }
     }
