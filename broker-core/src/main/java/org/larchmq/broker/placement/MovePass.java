@@ -16,8 +16,6 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.ownership.Ownership;
-import org.larchmq.broker.ownership.SubscriptionDefinition;
-import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.retry.GroupTopicRegistry;
 import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Destination;
@@ -26,6 +24,7 @@ import org.larchmq.broker.state.MemoryQueue;
 import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.subscription.SubscriptionInventory;
 import org.larchmq.message.ByteReader;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -67,6 +66,7 @@ final class MovePass {
     private final Foundation core;
     private final Dispatcher dispatcher;
     private final Ownership ownership;
+    private final SubscriptionInventory inventory;
     private final MoveTargets targets;
     private final MoveHolds holds;
     private final Bookmarks bookmarks;
@@ -93,6 +93,7 @@ final class MovePass {
         this.core = rooms.shard();
         this.dispatcher = dispatcher;
         this.ownership = rooms.topology().ownership();
+        this.inventory = rooms.subscriptions().inventory();
         this.targets = targets;
         this.holds = holds;
         this.bookmarks = bookmarks;
@@ -246,10 +247,8 @@ final class MovePass {
                 || (topic.isRetryTopic()
                         && subscription.terms().name().equals(GroupTopicRegistry.readerName(topic.name()))))
             return true;
-        SubscriptionDefinition definition = ownership.definition(SubscriptionName.of(subscription));
-        if (definition != null && definition.topic().equals(topic.name())) return true;
-        report(Partitions.describe(subscription)
-                + " exists only on this shard; create it with 'larchmq subscription create'");
+        if (inventory.isKnown(subscription)) return true;
+        report(UnreachableData.describeUndefined(subscription, ownership.self()));
         return false;
     }
 

@@ -71,18 +71,24 @@ public final class UnreachableData {
     private boolean isUndefinedBacklog(Subscription local) {
         return local.unsettled() > 0
                 && !local.destination().isRetryTopic()
-                && ownership.definition(SubscriptionName.of(local)) == null;
+                && !rooms.subscriptions().inventory().isKnown(local);
     }
 
     private Optional<String> problemOf(Subscription local) {
         SubscriptionName name = SubscriptionName.of(local);
         SubscriptionDefinition defined = ownership.definition(name);
         if (defined != null) return defined.conflictWith(local, ownership.self());
-        // main may have it without a definition, and defines it when the topic is placed here
-        if (ownership.isMain() || !isUndefinedBacklog(local) || ownership.isPlacedElsewhere(local.destination()))
-            return Optional.empty();
-        return Optional.of("the durable " + name + " of " + local.destination()
-                + " has messages, but the cluster does not define it: to consume or delete it, first run: "
-                + SubscriptionDefinition.of(local).createCommand());
+        // without an inventory, main may have it all the same, and defines it when the topic is placed here
+        boolean isUncertain =
+                !rooms.subscriptions().inventory().exists() && ownership.isPlacedElsewhere(local.destination());
+        if (ownership.isMain() || !isUndefinedBacklog(local) || isUncertain) return Optional.empty();
+        return Optional.of(describeUndefined(local, ownership.self()));
+    }
+
+    static String describeUndefined(Subscription local, String shard) {
+        return "the durable " + SubscriptionName.of(local) + " of " + local.destination()
+                + " has messages, but the cluster does not define it: purge it with --subscription and --shard " + shard
+                + ", or to consume it, first run: "
+                + SubscriptionDefinition.of(local).createCommand();
     }
 }

@@ -124,6 +124,20 @@ public final class SubscriptionInventory implements RestoreParticipant {
                 .map(SubscriptionDefinition::of);
     }
 
+    public boolean exists() {
+        return metadata.get(COMPLETE) != null;
+    }
+
+    /** Whether the cluster has a local subscription, if only on main. Works on any shard. */
+    public boolean isKnown(Subscription local) {
+        SubscriptionName name = SubscriptionName.of(local);
+        return Optional.ofNullable(ownership.definition(name))
+                .or(() ->
+                        Optional.ofNullable(metadata.get(ENTRIES + name.key())).map(SubscriptionDefinition::fromBytes))
+                .filter(known -> known.topic().equals(local.destination().name()))
+                .isPresent();
+    }
+
     /** Leaves out those that a shard creates for itself. */
     private static boolean isListed(Subscription subscription) {
         return !subscription.destination().isRetryTopic() && !ResumableSubscriptions.isCarrier(subscription);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -227,24 +228,6 @@ class ClusterRestoreTest extends ShardScenario {
     }
 
     @Test
-    void noRemedyCreatesASubscriptionThatMainHas() {
-        place("t", "b");
-        define("t", "");
-        store("b", TOPIC, "t", new Draft());
-        SimulatedDisk backup = shards.backUp("b");
-        new SimulatedOperator(shards, new ArrayList<>()).run("placement set t --shards main --move");
-        shards.advance(5_000);
-        admin(admin -> admin.prune("t", false));
-        shards.restore("b", backup);
-        shards.replace("b", false);
-
-        assertThat(unreachableOn("b")).singleElement().asString().contains("placement set 't' --shards b");
-        place("t", "b");
-        assertThat(unreachableOn("b")).isEmpty();
-        assertThat(backlogOn("b")).isEqualTo(1);
-    }
-
-    @Test
     void messagesOfAPrunedPartitionAreReportedUntilItIsPlacedThereAgain() {
         place("other", "b");
         place("q", "b");
@@ -278,6 +261,32 @@ class ClusterRestoreTest extends ShardScenario {
 
         assertThat(unreachableOn("b")).isEmpty();
         assertThat(state("b").findSubscription(true, "", "audit").unsettled()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoredShardHandsOverTheBacklogOfATopicThatHasReturnedToMain(boolean isDeleted) {
+        place("t", "b");
+        define("t", "");
+        store("b", TOPIC, "t", new Draft());
+        SimulatedDisk backup = shards.backUp("b");
+        admin(admin -> admin.drain("b", false, OptionalInt.of(0), false));
+        shards.advance(5_000);
+        if (isDeleted) unsubscribe();
+        shards.crash("b");
+        shards.restore("b", backup);
+        shards.replace("b", false);
+        shards.advance(5_000);
+        if (isDeleted) {
+            assertThat(unreachableOn("b").toString()).contains("does not define it", "subscription create");
+            subscribeOnMain("t", "");
+            shards.advance(5_000);
+        }
+        assertThat(unreachableOn("b")).singleElement().asString().contains("shard drain b --move");
+        admin(admin -> admin.drain("b", false, OptionalInt.of(0), false));
+        shards.advance(5_000);
+        admin(admin -> admin.removeShard("b", false));
+        assertThat(backlogOn("main")).isEqualTo(isDeleted ? 1 : 2);
     }
 
     private SimulatedDisk backUpAndUnsubscribe(boolean isPlaced) {
