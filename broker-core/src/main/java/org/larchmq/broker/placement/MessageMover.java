@@ -207,7 +207,8 @@ final class MessageMover {
             sender.obstacle().ifPresent(lines::add);
             lines.addAll(obstacles);
             undecided.forEach(destination -> lines.add(destination + " waits until " + BacklogReporter.DECIDED));
-            lines.add(moved + " messages have moved, and their destinations have about " + left + " here");
+            lines.add(moved + " messages have moved under this leader, and their destinations have about " + left
+                    + " here");
             return ShardReport.ofObstacles(lines);
         }
     }

@@ -2,6 +2,7 @@ package org.larchmq.broker.placement;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.ownership.MoveOrder;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.retention.RetentionQuota;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -20,12 +22,14 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Units;
+import org.larchmq.message.Wildcards;
+import org.larchmq.routing.GroupTopicNames;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
 
 /**
- * Estimates what a move would drop. {@code retention.size}, the limits of {@code drop-oldest} and the broker's bounds on retention
+ * Estimates what a move would drop or reorder. {@code retention.size}, the limits of {@code drop-oldest} and the broker's bounds on retention
  * count per shard, so the new owners can exceed them.
  */
 @NullMarked
@@ -53,6 +57,18 @@ final class MoveForecast {
                     Long.parseLong(fields[5]));
         }
 
+        String name() {
+            return address.split("://", 2)[1];
+        }
+
+        boolean isOrdered(DestinationPolicy policy) {
+            boolean isTopic = address.startsWith("topic");
+            return !(isTopic
+                            ? Wildcards.isPattern(name()) || GroupTopicNames.isGroupTopic(name())
+                            : policy.deadLetterQueues().contains(name()))
+                    && policy.of(isTopic, name(), DestinationSettings.ORDERING) == DestinationSettings.Ordering.KEY;
+        }
+
         boolean isRetention() {
             return setting.equals(DestinationSettings.RETENTION_SIZE.name());
         }
@@ -71,7 +87,7 @@ final class MoveForecast {
 
         private Stream<Route> sources(Routes routes) {
             DestinationKind kind = address.startsWith("topic") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
-            return routes.sources(kind, address.split("://", 2)[1]).stream();
+            return routes.sources(kind, name()).stream();
         }
     }
 
@@ -127,6 +143,34 @@ final class MoveForecast {
             shards.addAll(routes.ruleFor(rule.pattern()).route().owners());
         }
         return List.copyOf(shards);
+    }
+
+    /**
+     * Describes the ordered destinations whose older history would be appended to their newer one. That is so if it is on a former
+     * owner; a change that is still running is reversed instead.
+     */
+    static List<String> reorderedHistories(List<String> items, Routes now, Routes next, DestinationPolicy policy) {
+        Map<String, List<Usage>> histories = items.stream()
+                .map(Usage::decode)
+                .filter(each -> each.isRetention() && each.isOrdered(policy))
+                .collect(Collectors.groupingBy(Usage::address, TreeMap::new, Collectors.toList()));
+        List<String> found = new ArrayList<>();
+        histories.forEach((address, partitions) -> {
+            PlacementRule rule = now.ruleFor(partitions.get(0).name());
+            List<String> former = partitions.stream()
+                    .map(Usage::shard)
+                    .filter(shard -> !rule.from().shards().contains(shard)
+                            && !rule.to().shards().contains(shard))
+                    .toList();
+            if (partitions.size() < 2 || partitions.get(0).owners(next).containsAll(former)) return;
+            found.add(address + " has older retained messages on " + String.join(", ", former)
+                    + ", which a seek will replay after the newer ones"
+                    + (former.size() > 1
+                            ? ""
+                            : " (\"larchmq placement set '" + rule.pattern() + "' --shards " + former.get(0)
+                                    + " --move\" beforehand keeps their order)"));
+        });
+        return found;
     }
 
     /** Describes each limit that would drop messages under some routes, with its remedy. */

@@ -22,6 +22,7 @@ import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.ownership.ShardReport;
 import org.larchmq.broker.ownership.SingleShardQueues;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.sharding.ShardDirectory;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.topology.TopicSubscriptions;
@@ -47,6 +48,7 @@ public final class PlacementAdmin {
 
     private final CommitCycle cycle;
     private final Sharding sharding;
+    private final DestinationPolicy policy;
     private final Ownership ownership;
     private final TopicSubscriptions subscriptions;
     private final ShardQueries queries;
@@ -66,6 +68,7 @@ public final class PlacementAdmin {
             PartitionHolds holds) {
         this.cycle = rooms.shard().cycle();
         this.moves = moves;
+        this.policy = rooms.settings().policy();
         this.sharding = sharding;
         this.ownership = rooms.topology().ownership();
         this.subscriptions = rooms.topology().subscriptions();
@@ -188,9 +191,11 @@ public final class PlacementAdmin {
             command.describe("The move of " + order.subject(), "stopped");
             order.changing(ownership.routes()).stream()
                     .filter(PlacementRule::awaitsSwitch)
-                    .forEach(rule -> command.details.add("'" + rule.pattern() + "' stays on " + rule.from()
-                            + ", and its messages there are delivered after"
-                            + " those that have moved; repeat the command of the move to resume it"));
+                    .forEach(
+                            rule -> command.details.add(
+                                    "'" + rule.pattern() + "' stays on " + rule.from()
+                                            + ", and its messages there are delivered after"
+                                            + " those that have moved, but a seek replays both side by side; repeat the command of the move to resume it"));
             if (!dryRun) moves.stop(order);
             command.finish();
         });
@@ -480,6 +485,13 @@ public final class PlacementAdmin {
                         ErrorCode.ILLEGAL_STATE,
                         "merged partitions would exceed a limit; raise it, or drop the excess with --force");
             details.addAll(losses.obstacles());
+            ShardReport reordered = ShardReport.ofObstacles(MoveForecast.reorderedHistories(
+                    report.items(), ownership.routes(), next.with(order.repeated()), policy));
+            // the remedy sends all traffic through the former owner, which does not suit a shard that is being given up
+            if (!force && !dryRun && drained.isEmpty())
+                reordered.requireClear(
+                        ErrorCode.ILLEGAL_STATE, "the move would reorder retained messages; --force accepts that");
+            details.addAll(reordered.obstacles());
             startMove(plan);
         }
 

@@ -566,7 +566,7 @@ class MoveScenariosTest extends ShardScenario {
     }
 
     private SeekRequest.Result seekOnMain(SeekRequest.Position to) {
-        var request = new SeekRequest(MessageSource.queue("m.q"), to, true, false);
+        var request = new SeekRequest(MessageSource.queue("m.q"), to, false, false);
         return shards.await(shards.broker("main").shard.administrator().submit(admin -> admin.seek(request)));
     }
 
@@ -618,6 +618,29 @@ class MoveScenariosTest extends ShardScenario {
         admin(admin -> admin.set("m.>", List.of("b"), null, false, OptionalInt.of(0), false));
         finishAndRemove();
         assertThat(state("b").find(true, "m.t").retention().messages()).isEqualTo(8);
+    }
+
+    @Test
+    void historyThatAStopHasSplitComesBackInOrderByThePrintedRemedy() {
+        shards.set("queue://m.q", "retention.time", "1d");
+        for (int i = 0; i < 40; i++) store("main", QUEUE, "m.q", new Draft().key("g"));
+        drain("main", "m.q");
+        admin(admin -> admin.set("m.>", List.of("c"), null, false, OptionalInt.of(10), false));
+        shards.advance(2_000);
+        admin(admin -> admin.stopMove(false));
+        shards.advance(2_000);
+        assertRefused(
+                admin -> admin.set("m.>", List.of("main"), null, false, OptionalInt.of(0), false),
+                "larchmq placement set 'm.>' --shards c --move");
+        assertThat(admin(admin -> admin.drain("c", false, OptionalInt.of(0), true))
+                        .toString())
+                .contains("replay after the newer ones");
+        for (String owner : List.of("c", "main")) {
+            admin(admin -> admin.set("m.>", List.of(owner), null, false, OptionalInt.of(0), false));
+            shards.advance(5_000);
+        }
+        seekOnMain(new SeekRequest.Beginning());
+        assertThat(numbers(consume("main", "m.q"))).isEqualTo(range(1, 40));
     }
 
     @Test
