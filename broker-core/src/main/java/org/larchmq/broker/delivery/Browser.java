@@ -212,7 +212,7 @@ public final class Browser {
                     priority = -1;
                 } else {
                     Lane lane = queue.destination().lane(priority);
-                    if (lane != null && !look(lane)) return true;
+                    if (lane != null && !look(lane, feed == null ? null : feed.lastValues())) return true;
                     priority = priority == 0 ? UPDATES : priority - 1;
                 }
             }
@@ -241,7 +241,7 @@ public final class Browser {
     }
 
     /** False when this request may not do more. */
-    private boolean look(Lane lane) {
+    private boolean look(Lane lane, LastValues lastValues) {
         Cursor logged = queue.logged(priority);
         Cursor inMemory = queue.inMemory(priority);
         while (true) {
@@ -256,9 +256,10 @@ public final class Browser {
             boolean someInMemory = nextInMemory[priority] < endInMemory[priority];
             if (!someLogged && !someInMemory) return true;
             if (!mayLook()) return false;
-            if (someInMemory && !(someLogged && logIsOlder(lane))) {
-                show(lane, nextInMemory[priority]++, true);
-            } else show(lane, nextLogged[priority]++, false);
+            boolean isInMemory = someInMemory && !(someLogged && logIsOlder(lane));
+            long offset = isInMemory ? nextInMemory[priority]++ : nextLogged[priority]++;
+            if (lastValues == null || !lastValues.isSuperseded(priority, offset, isInMemory))
+                show(lane, offset, isInMemory);
         }
     }
 

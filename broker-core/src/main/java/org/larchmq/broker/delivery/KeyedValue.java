@@ -45,6 +45,7 @@ record KeyedValue(
         MessageRef content = message.ref();
         long dueMillis = content.deliveryTimeMillis();
         Origin origin = round > 0 && dueMillis == 0 ? Origin.SENT : Origin.UNKNOWN;
+        if (dueMillis == 0 && message.isStaged()) origin = Origin.SENT; // no old value comes back in a transaction
         if (noted != null) origin = noted;
         if (message.trail() != null) origin = Origin.FORWARDED;
         // forwarding gives a message a new store time, and so does a shutdown to a non-persistent one
@@ -69,7 +70,12 @@ record KeyedValue(
         if (other.arrivedAfter(this) && !other.hasReturned()) return false;
         if (producerId != 0 && producerId == other.producerId)
             return sequence == other.sequence ? arrivedAfter(other) : sequence > other.sequence;
-        return isNewerByClocks(other);
+        return isLoggedAfterArrivalOf(other) || isNewerByClocks(other);
+    }
+
+    private boolean isLoggedAfterArrivalOf(KeyedValue other) {
+        boolean isDirectSend = other.isPersistent && other.producerId != 0 && other.arrivedWhenStored;
+        return origin == Origin.SENT && isDirectSend && other.physicalOffset < physicalOffset;
     }
 
     private boolean isNewerByClocks(KeyedValue other) {
@@ -77,8 +83,16 @@ record KeyedValue(
         int sent = compare(sentMillis, other.sentMillis);
         if (stored < 0 || sent < 0) return false;
         if (origin == Origin.FORWARDED) return other.origin == Origin.FORWARDED && sent > 0 && arrivedAfter(other);
+        // copies arrive priority by priority, and the other one may have been committed after this one was stored
+        if (origin == Origin.COPIED && !isInLaneOf(other) && !other.arrivedWhenStored) return false;
         boolean isLater = stored > 0 || sent > 0;
-        if (other.hasReturned() && !hasReturned()) return isLater;
+        // after a restart during a move, this one may be an earlier part of the same copy
+        if (other.hasReturned() && !hasReturned())
+            return isLater
+                    && (origin == Origin.SENT
+                            || isInLaneOf(other)
+                            || other.origin == Origin.FORWARDED
+                            || other.arrivedWhenStored);
         boolean follows = arrivedAfter(other)
                 || (!other.arrivedAfter(this) && other.arrivedWhenStored && other.physicalOffset < physicalOffset);
         // relocation changes physical offsets, so within one millisecond they order only original entries
@@ -92,9 +106,12 @@ record KeyedValue(
 
     /** False in both directions for messages of different priorities in one round. */
     private boolean arrivedAfter(KeyedValue other) {
-        boolean isSameLane = Place.priority(place) == Place.priority(other.place)
+        return isInLaneOf(other) ? place > other.place : round > other.round;
+    }
+
+    private boolean isInLaneOf(KeyedValue other) {
+        return Place.priority(place) == Place.priority(other.place)
                 && Place.inMemory(place) == Place.inMemory(other.place);
-        return isSameLane ? place > other.place : round > other.round;
     }
 
     private static int compare(long millis, long otherMillis) {

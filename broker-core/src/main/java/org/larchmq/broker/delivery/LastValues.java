@@ -74,6 +74,11 @@ final class LastValues {
         copies.put(physicalOffset, hasStoreTime ? KeyedValue.Origin.COPIED : KeyedValue.Origin.FORWARDED);
     }
 
+    /** Whether a message is superseded, and stays only because a consumer or a transaction holds it. */
+    boolean isSuperseded(int priority, long offset, boolean inMemory) {
+        return scanOf(Place.of(priority, offset, inMemory)).superseded.isHeld(offset);
+    }
+
     /** Returns whether a message that was held is superseded. The next {@link #catchUp} then settles it. */
     boolean cameBack(int priority, long offset, boolean inMemory) {
         return scanOf(Place.of(priority, offset, inMemory)).superseded.cameBack(offset);

@@ -200,4 +200,9 @@ final class StoredMessage {
     boolean mayHaveAwaitedCommit() {
         return payloadAt >= 0 && StoredPayload.mayHaveAwaitedCommit(buffer, payloadAt);
     }
+
+    /** See {@link StoredPayload#isStaged}. */
+    boolean isStaged() {
+        return payloadAt >= 0 && StoredPayload.isStaged(buffer, payloadAt);
+    }
 }

@@ -48,6 +48,10 @@ final class SupersededMessages {
         return true;
     }
 
+    boolean isHeld(long offset) {
+        return held.contains(offset);
+    }
+
     private void markDue(long offset) {
         if (dueCount == due.length) due = Arrays.copyOf(due, 2 * dueCount);
         due[dueCount++] = offset;

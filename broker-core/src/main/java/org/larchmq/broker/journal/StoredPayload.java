@@ -36,6 +36,9 @@ public record StoredPayload(
     /** In place of a firstOffset; no entry begins there. */
     public static final long NOT_MOVED = 0;
 
+    /** The publisher of a queue's message that came from another shard or broker, where it may have awaited a commit. */
+    public static final String UNKNOWN_COMMIT = "\0";
+
     private static final int FLAG_VOLATILE = 1;
     private static final int FLAG_PUBLISHER = 2;
     private static final int FLAG_HALF = 4;
@@ -137,9 +140,17 @@ public record StoredPayload(
         return payload.getInt(at);
     }
 
-    /** Whether the entry is of a transaction or half message, or is a copy that no longer tells. */
+    /** Whether a queue's entry is of a transaction or half message, or is a copy that no longer tells. */
     public static boolean mayHaveAwaitedCommit(ByteBuffer payload, int at) {
-        return payload.getLong(at + FLAGS_AT + 1) != 0 || (payload.get(at + FLAGS_AT) & FLAG_HALF) != 0;
+        return payload.getLong(at + FLAGS_AT + 1) != 0
+                || (payload.get(at + FLAGS_AT) & FLAG_HALF) != 0
+                || UNKNOWN_COMMIT.equals(publisher(payload, at));
+    }
+
+    /** Whether it is the entry with which a transaction has stored an unscheduled message, and not a copy. */
+    public static boolean isStaged(ByteBuffer payload, int at) {
+        return payload.getLong(at + FLAGS_AT + 1) != 0
+                && payload.getLong(at + FLAGS_AT + 1 + Long.BYTES) == MessageEntry.IN_TRANSACTION;
     }
 
     /** Where the message begins; {@code at} is where the payload begins. */

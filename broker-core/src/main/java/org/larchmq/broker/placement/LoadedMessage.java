@@ -44,7 +44,9 @@ record LoadedMessage(
                 payload,
                 physicalOffset,
                 storedAtMillis,
-                Objects.requireNonNullElse(stored.publisher(), ""),
+                !holder.isTopic() && StoredPayload.mayHaveAwaitedCommit(payload, 0)
+                        ? StoredPayload.UNKNOWN_COMMIT
+                        : Objects.requireNonNullElse(stored.publisher(), ""),
                 forwarder.trailOf(stored.trail(), stored.destinationId(), StoredPayload.topic(payload, 0), holder),
                 stored.detour() == null ? 0 : stored.detour().givenUpBy());
     }

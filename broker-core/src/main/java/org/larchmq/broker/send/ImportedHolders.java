@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.RetentionEntry.RetentionStarted;
 import org.larchmq.broker.journal.RetentionEntry.RetentionTrimmed;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
+import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
@@ -44,8 +46,10 @@ import org.larchmq.routing.GroupTopicNames;
 final class ImportedHolders {
     private final Foundation shard;
     private final ShardState state;
+    private final Predicate<Destination> keepsLastValues;
 
-    ImportedHolders(Foundation shard) {
+    ImportedHolders(Foundation shard, Predicate<Destination> keepsLastValues) {
+        this.keepsLastValues = keepsLastValues;
         this.shard = shard;
         this.state = shard.state();
     }
@@ -129,7 +133,14 @@ final class ImportedHolders {
             append(
                     holder,
                     message,
-                    new MessageStored().set(holder.id(), 0, queueOffset, isVolatile(holder, content), null, content));
+                    new MessageStored()
+                            .set(
+                                    holder.id(),
+                                    0,
+                                    queueOffset,
+                                    isVolatile(holder, content),
+                                    publisherIn(holder),
+                                    content));
         }
         for (Subscription each : holder.subscriptions()) {
             if (!pending.contains(each)) settle(each, priority, queueOffset);
@@ -140,9 +151,14 @@ final class ImportedHolders {
     /** Stores a message with its store time, for a queue or all subscriptions of a topic and of its patterns. Returns its physical offset. */
     long publish(Destination target, ImportedMessage message, MessageRef content) {
         long queueOffset = state.nextQueueOffset(target.id(), content.priority());
-        MessageStored entry =
-                new MessageStored().set(target.id(), 0, queueOffset, isVolatile(target, content), null, content);
+        MessageStored entry = new MessageStored()
+                .set(target.id(), 0, queueOffset, isVolatile(target, content), publisherIn(target), content);
         return append(target, message, entry.withFanOut(state.patterns().fanOut(target, content.priority())));
+    }
+
+    /** An export does not say when a message was committed. */
+    private @Nullable String publisherIn(Destination holder) {
+        return keepsLastValues.test(holder) ? StoredPayload.UNKNOWN_COMMIT : null;
     }
 
     private static boolean isVolatile(Destination holder, MessageRef content) {

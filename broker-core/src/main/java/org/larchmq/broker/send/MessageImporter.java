@@ -62,7 +62,7 @@ public final class MessageImporter {
         this.shard = sends.shard;
         this.destinations = destinations;
         this.backlogs = backlogs;
-        this.holders = new ImportedHolders(shard);
+        this.holders = new ImportedHolders(shard, sends.writer.queueModes()::keepsLastValues);
     }
 
     /** Stores the next part of a large body. Offset 0 starts an upload. */

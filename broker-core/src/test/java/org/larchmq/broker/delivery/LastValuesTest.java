@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.find.Searches;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.session.TraceEvent;
@@ -120,8 +122,10 @@ class LastValuesTest extends PricesQueue {
         BranchId branch = prepare(consume(1), List.of(), new long[] {1, 1, 1});
         send(price("a"));
         crash();
-        assertThat(waiting()).containsExactly(1L, 2L);
+        assertThat(waiting()).containsExactly(2L);
+        assertThat(prices().unsettledMessages()).isEqualTo(2);
         succeed(then -> producer.rollbackBranch(branch, then));
+        assertThat(prices().unsettledMessages()).isOne();
         assertThat(waiting()).containsExactly(2L);
     }
 
@@ -186,5 +190,39 @@ class LastValuesTest extends PricesQueue {
                 .hasMessageContaining("only to queues");
         broker.limitFeatureLevel(FeatureLevel.V2);
         assertThatThrownBy(() -> set("lastValue.key", "isin")).hasMessageContaining("feature level 3");
+    }
+
+    @Test
+    void importedValuesOfTwoPrioritiesMayHaveBeenCommittedInEitherOrder() {
+        long start = clock.currentTimeMillis();
+        byte[] committedLast = encode(price("a").priority(9));
+        broker.advance(10);
+        importCopy(committedLast, start);
+        importCopy(encode(price("a")), start + 10);
+        crash();
+        broker.run();
+        assertThat(waiting()).containsExactly(1L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4, 9})
+    void aTransactionThatBeganEarlierStillWinsAfterACrash(int priority) {
+        byte[] transacted = encode(price("a").priority(priority));
+        broker.advance(10);
+        send(price("a"));
+        consume(1);
+        BranchId branch = prepare(producer, List.of(transacted));
+        succeed(then -> producer.commitBranch(branch, false, then));
+        crash();
+        broker.run();
+        assertThat(waiting()).containsExactly(1L);
+    }
+
+    @Test
+    void aListingLeavesOutASupersededValueThatAConsumerHolds() {
+        send(price("a"));
+        consume(1);
+        send(price("a").priority(9));
+        assertThat(waiting()).containsExactly(2L);
     }
 }

@@ -485,8 +485,10 @@ final class ModelRun {
 
     /** Checks a filtered browse, and returns the messages in the broker's order. */
     private List<Copy> browse(Dest queue, Filter filter, MessageFilter selection) {
-        List<Copy> expected = new ArrayList<>(
-                queue.queue().copies.stream().filter(filter.test()).toList());
+        List<Copy> expected = new ArrayList<>(queue.queue().copies.stream()
+                .filter(copy -> !copy.isSuperseded)
+                .filter(filter.test())
+                .toList());
         List<Copy> browsed = new ArrayList<>();
         var search = new MessageListing.Search(queue.name, selection, 0, 0);
         for (String next = MessageListing.FIRST; !next.isEmpty(); broker.run()) {

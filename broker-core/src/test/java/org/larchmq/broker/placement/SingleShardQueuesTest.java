@@ -3,6 +3,7 @@ package org.larchmq.broker.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.routing.SlotTable;
 
 class SingleShardQueuesTest extends ShardScenario {
@@ -116,5 +119,31 @@ class SingleShardQueuesTest extends ShardScenario {
         consume("b", "whole").disconnect();
         shards.advance(5_000);
         assertThat(state("b").destinations()).map(Destination::name).containsExactly("parts");
+    }
+
+    @Test
+    void aMoveKeepsAValueThatWasStoredFirstAndCommittedLast() {
+        SimulatedClient client = shards.broker("main").connect("");
+        BranchId branch = new BranchId(1, new byte[1], new byte[0]);
+        byte[] newest = new Draft().property("isin", "a").encode(100, 0);
+        ByteBuffer.wrap(newest).putLong(MessageLayout.PRODUCER_ID, 4711);
+        client.startBranch(branch, false, 1, 0, reply -> {});
+        client.endBranch(branch, false, List.of(client.queue("prices")), List.of(newest), reply -> {});
+        client.prepareBranch(branch, reply -> {});
+        shards.advance(100);
+        store(
+                "main",
+                DestinationKind.QUEUE,
+                "prices",
+                new Draft().property("isin", "a").priority(9));
+        client.commitBranch(branch, false, reply -> {});
+        shards.advance(100);
+        client.disconnect();
+        shards.set("queue://prices", "lastValue.key", "isin");
+        move("prices", "b");
+        move("prices", "c");
+        assertThat(consume("c", "prices").deliveries)
+                .map(SimulatedClient.Delivery::messageSequence)
+                .endsWith(100L);
     }
 }
