@@ -11,7 +11,7 @@ import org.larchmq.message.MessageLayout;
  * |     8 | firstSequence | delivery sequence of the first message: 1, 2, 3 … per consumer   |
  * |     4 | count         | messages that follow, at least 1                                 |
  * |       | per message   |                                                                  |
- * |     1 |   flags       | {@link #REDELIVERED}, {@link #TRAIL}, {@link #DETAILS}, {@link #REPORT_SEEN} |
+ * |     1 |   flags       | {@link #REDELIVERED}, {@link #TRAIL}, {@link #DETAILS}, {@link #REPORT_SEEN}, {@link #EXCLUSIVE} |
  * |     2 |   deliveryCount | JMSXDeliveryCount: 1 for the first attempt, at most 65535      |
  * |     4 |   size        | bytes of the message                                             |
  * |  size |   message     | {@link MessageLayout}                                            |
@@ -31,6 +31,8 @@ public final class DeliverFrame {
 
     /** Since version 6: the message is traced, so the client sends SEEN when the application gets it. */
     public static final int REPORT_SEEN = 8;
+    /** Since version 6: all of a consumer's messages with this flag are one message group, whatever their JMSXGroupID is. */
+    public static final int EXCLUSIVE = 16;
 
     /** The size of the body before its first message. */
     public static final int HEADER_BYTES = 16;

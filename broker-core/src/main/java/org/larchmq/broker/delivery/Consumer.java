@@ -44,6 +44,7 @@ public final class Consumer implements Taker {
     private long leftAloneUntilMillis = Long.MIN_VALUE;
     private long lastHanded;
     private boolean hasReclaimed;
+    private boolean holdsOneGroup;
     private long loneRelease = ReleasePacing.NO_RELEASE;
     private long leadingReleases;
     private final List<Runnable> afterRecall = new ArrayList<>(0);
@@ -378,5 +379,19 @@ public final class Consumer implements Taker {
         } catch (ProtocolException e) {
             return false;
         }
+    }
+
+    /**
+     * Announces the next delivery, and returns whether the client takes it for part of an exclusive queue's one group. That changes only
+     * while nothing is held, or a message could overtake a failed one with its JMSXGroupID.
+     */
+    boolean announceGrouping() {
+        if (held().size() == 0) holdsOneGroup = feed().isExclusive();
+        holdsOneGroup = holdsOneGroup && link().markNextDeliveryExclusive();
+        return holdsOneGroup;
+    }
+
+    boolean holdsOneGroup() {
+        return holdsOneGroup;
     }
 }

@@ -200,6 +200,7 @@ final class HandOver {
                 && (consumer.isUntracked() || !consumer.link().askToReportNextDelivery()))
             dispatcher.tracer().seen(subscription, priority, offset, inMemory);
         if (consumer.wantsPositions() && !inMemory) sendPosition(consumer, priority, offset);
+        if (consumer.announceGrouping()) keyHash = KeyedTurns.EXCLUSIVE_HASH;
         if (consumer.wantsDetails()) sendWithDetails(consumer, offset, count, trail);
         else consumer.link().deliver(consumer.id(), held.nextSequence(), count, message.ref(), trail);
         consumer.useCredit(creditBytes);
@@ -221,7 +222,8 @@ final class HandOver {
     void sendAgain(Consumer consumer, long sequence, int priority, long offset, boolean inMemory, int count) {
         traceDelivery(consumer, offset, inMemory, count, dispatcher.trailOf(subscription));
         countDelivery(count);
-        consumer.held().holdAgain(sequence, offset, priority, inMemory, message.keyHash());
+        int keyHash = consumer.holdsOneGroup() ? KeyedTurns.EXCLUSIVE_HASH : message.keyHash();
+        consumer.held().holdAgain(sequence, offset, priority, inMemory, keyHash);
         consumer.reclaimed(sequence);
     }
 

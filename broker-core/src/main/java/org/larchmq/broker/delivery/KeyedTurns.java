@@ -24,7 +24,7 @@ final class KeyedTurns implements KeyOrder.Turns {
     /** The name of the one group to which all messages of an exclusive queue belong. */
     static final String EXCLUSIVE_GROUP = "exclusive";
 
-    private static final int EXCLUSIVE_HASH = GroupId.hash(EXCLUSIVE_GROUP);
+    static final int EXCLUSIVE_HASH = GroupId.hash(EXCLUSIVE_GROUP);
 
     private final Feed feed;
     private final Handouts handouts;

@@ -41,6 +41,11 @@ public interface SessionOutput {
         return false;
     }
 
+    /** Tells the client that the next delivery is in the one group of an exclusive queue. Returns false if the protocol cannot. */
+    default boolean markNextDeliveryExclusive() {
+        return false;
+    }
+
     /** A message that was sent is the broker's now. */
     void confirmed(long sendSequence);
 

@@ -20,6 +20,7 @@ import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.routing.Routes;
 import org.larchmq.wire.ClusterView;
+import org.larchmq.wire.DeliverFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Protocol;
 
@@ -41,7 +42,7 @@ final class ConnectionLink implements SessionOutput {
     /** What a frame that waits behind a large message counts as. */
     private static final int BEHIND_LARGE_BYTES = 64;
 
-    private static final int REPORT_SEEN_VERSION = 6;
+    private static final int DELIVERY_FLAGS_VERSION = 6;
 
     private final Channel channel;
     private final ConnectionMemory memory;
@@ -187,7 +188,14 @@ final class ConnectionLink implements SessionOutput {
     /** An older client reports a delivery when it settles it, at the latest. */
     @Override
     public boolean askToReportNextDelivery() {
-        if (protocolVersion.getAsInt() >= REPORT_SEEN_VERSION) deliveries.reportNext();
+        if (protocolVersion.getAsInt() >= DELIVERY_FLAGS_VERSION) deliveries.flagNext(DeliverFrame.REPORT_SEEN);
+        return true;
+    }
+
+    @Override
+    public boolean markNextDeliveryExclusive() {
+        if (protocolVersion.getAsInt() < DELIVERY_FLAGS_VERSION) return false;
+        deliveries.flagNext(DeliverFrame.EXCLUSIVE);
         return true;
     }
 

@@ -24,7 +24,7 @@ final class DeliverFrames {
     private long openNextSequence;
     private int openCountAt;
     private int openCount;
-    private boolean isNextReported;
+    private int nextFlags;
 
     DeliverFrames(FrameBuffer out) {
         this.out = out;
@@ -72,15 +72,15 @@ final class DeliverFrames {
         if (details != null) out.putEncoded(details::encode);
     }
 
-    /** Sets {@link DeliverFrame#REPORT_SEEN} on the next message. */
-    void reportNext() {
-        isNextReported = true;
+    /** Sets a flag of {@link DeliverFrame} on the next message. */
+    void flagNext(int flag) {
+        nextFlags |= flag;
     }
 
     private int flags(int deliveryCount, boolean hasTrail, boolean hasDetails) {
         int besides = (hasTrail ? DeliverFrame.TRAIL : 0) | (hasDetails ? DeliverFrame.DETAILS : 0);
-        if (isNextReported) besides |= DeliverFrame.REPORT_SEEN;
-        isNextReported = false;
+        besides |= nextFlags;
+        nextFlags = 0;
         return (deliveryCount > 1 ? DeliverFrame.REDELIVERED : 0) | besides;
     }
 

@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.net;
 import java.nio.ByteBuffer;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DeliveryDetails;
+import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.Trail;
 import org.larchmq.wire.DeliverFrame;
@@ -12,12 +13,16 @@ public final class Delivered {
     /** Stands for a message that was given back instead of being handed over. */
     public static final Delivered GIVEN_BACK = new Delivered();
 
+    /** No JMSXGroupID has this hash. */
+    private static final int EXCLUSIVE_GROUP = 1;
+
     private final ByteBuffer frame;
     private final int at;
     private final int size;
     private final long sequence;
     private final boolean redelivered;
     private final boolean isTraced;
+    private final boolean isExclusive;
     private final int deliveryCount;
     private final Trail trail;
     private final DeliveryDetails details;
@@ -34,6 +39,7 @@ public final class Delivered {
         int flags = in.getUnsignedByte();
         redelivered = (flags & DeliverFrame.REDELIVERED) != 0;
         isTraced = (flags & DeliverFrame.REPORT_SEEN) != 0;
+        isExclusive = (flags & DeliverFrame.EXCLUSIVE) != 0;
         deliveryCount = in.getUnsignedShort();
         size = in.getSize();
         at = in.position();
@@ -50,6 +56,7 @@ public final class Delivered {
         sequence = earlier.sequence;
         redelivered = true;
         isTraced = earlier.isTraced;
+        isExclusive = earlier.isExclusive;
         this.deliveryCount = deliveryCount;
         trail = earlier.trail;
         details = earlier.details;
@@ -69,6 +76,16 @@ public final class Delivered {
     /** Whether the broker wants to know when the application gets the message. */
     public boolean isTraced() {
         return isTraced;
+    }
+
+    /** Whether it comes from an exclusive queue. */
+    public boolean isExclusive() {
+        return isExclusive;
+    }
+
+    /** The hash of the group within which it keeps its order; 0 for none. */
+    public int groupHash(GroupId reader) {
+        return isExclusive ? EXCLUSIVE_GROUP : reader.hash(frame, at);
     }
 
     /** Holds the encoded message: {@link #size} bytes from {@link #at}. */

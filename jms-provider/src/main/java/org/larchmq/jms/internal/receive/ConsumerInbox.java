@@ -314,7 +314,7 @@ public final class ConsumerInbox implements ReturnNotes {
     AckRanges dropHalf() {
         if (!failed.isEmpty()) buffer.dropIf(failed::isFollower); // the broker has those; a recall resets the credit
         Delivered inProgress = current != null ? current : lastTaken;
-        int activeGroup = inProgress == null ? 0 : new GroupId().hash(inProgress.frame(), inProgress.at());
+        int activeGroup = inProgress == null ? 0 : inProgress.groupHash(new GroupId());
         Set<Delivered> chosen = RecallChoice.of(buffer.messages(), hash -> hash == activeGroup || keys.has(hash));
         return buffer.dropIf(chosen::contains);
     }

@@ -49,7 +49,7 @@ final class FailedKeys {
 
     /** Adds the last message that was handed over. Returns false, and changes nothing, when it has no key. */
     boolean add(Delivered message) {
-        int hash = groupId.hash(message.frame(), message.at());
+        int hash = message.groupHash(groupId);
         if (hash == 0) return false;
         if (unsent.isEmpty()) returns.add(new Return());
         returns.getLast().hashes.add(hash);
@@ -68,7 +68,7 @@ final class FailedKeys {
         while (!returns.isEmpty() && returns.getFirst().lastSent < message.sequence()) {
             for (Integer hash : returns.removeFirst().hashes) hashes.remove(hash);
         }
-        return !hashes.isEmpty() && hashes.contains(groupId.hash(message.frame(), message.at()));
+        return !hashes.isEmpty() && hashes.contains(message.groupHash(groupId));
     }
 
     /** Writes the RETURN of what was added, if anything. It must follow all that settles or returns earlier messages. */

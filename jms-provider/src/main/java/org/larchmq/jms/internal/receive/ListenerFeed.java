@@ -21,6 +21,7 @@ public final class ListenerFeed {
     private final Clock clock;
     private int nextInbox;
     private boolean dismissed;
+    private boolean isLastExclusive;
 
     public ListenerFeed(SessionInboxes session) {
         lock = session.lock();
@@ -58,6 +59,9 @@ public final class ListenerFeed {
                         announced = inbox.announcements().takeUnflushed();
                         if (next == null && inbox.acknowledger().hasPending()) flush = inbox.acknowledger();
                     }
+                    if (next != null)
+                        isLastExclusive =
+                                next.current() != null && next.current().isExclusive();
                     setIdle(waits && next == null);
                     if (next != null || flush != null) break;
                     if (!waits && !any(inbox -> !inbox.ready().isEmpty())) return null;
@@ -254,6 +258,16 @@ public final class ListenerFeed {
         } finally {
             lock.unlock();
             if (interrupted) Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Whether the message that a listener got last is from an exclusive queue. */
+    public boolean isLastExclusive() {
+        lock.lock();
+        try {
+            return isLastExclusive;
+        } finally {
+            lock.unlock();
         }
     }
 }

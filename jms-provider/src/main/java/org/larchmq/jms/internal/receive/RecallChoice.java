@@ -28,7 +28,7 @@ final class RecallChoice {
     static Set<Delivered> of(List<Delivered> buffered, IntPredicate isInUse) {
         GroupId groupId = new GroupId();
         int[] hashes = buffered.stream()
-                .mapToInt(message -> groupId.hash(message.frame(), message.at()))
+                .mapToInt(message -> message.groupHash(groupId))
                 .toArray();
         Map<Integer, Integer> groupSizes = new HashMap<>();
         for (int hash : hashes) groupSizes.merge(hash, 1, Integer::sum);

@@ -19,7 +19,7 @@ final class SeenKeys {
     private boolean hasOthers;
 
     void add(Delivered message) {
-        int hash = groupId.hash(message.frame(), message.at());
+        int hash = message.groupHash(groupId);
         hasOthers |= hash == 0;
         add(hash);
     }
@@ -50,7 +50,7 @@ final class SeenKeys {
 
     /** Whether a message has the key of one that was seen, or may have it. */
     boolean include(Delivered message) {
-        int hash = groupId.hash(message.frame(), message.at());
+        int hash = message.groupHash(groupId);
         return hash != 0 && (areTooMany || has(hash));
     }
 

@@ -240,8 +240,7 @@ final class ConsumerAttachments {
         CloseTime time = connection.closeTime();
         Ending ending = new Ending();
         for (ConsumerInbox each : closed) {
-            if (each.listener() != null)
-                ending.step(() -> session.feed().awaitListener(each, time.forApplicationMillis()));
+            if (each.listener() != null) ending.step(() -> session.awaitListener(each, time.forApplicationMillis()));
             ending.step(() -> session.shards().of(each).consumers().close(each, time));
         }
         ending.end();

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SessionCore implements SessionXaResource.Session {
     private static final Logger LOG = LoggerFactory.getLogger(SessionCore.class);
+    private static final int EXCLUSIVE_CLOSE_TIMEOUTS = 30;
 
     private final ConnectionCore connection;
     private final ClientOptions options;
@@ -364,12 +365,16 @@ final class SessionCore implements SessionXaResource.Session {
 
     /** Waits, after a stop, until no listener runs. */
     void awaitListener() {
-        awaitListener(options.closeTimeoutMillis());
+        awaitListener(null, options.closeTimeoutMillis());
     }
 
-    private void awaitListener(int timeoutMillis) {
-        if (feed.awaitListener(null, timeoutMillis)) return;
+    /** @param consumer the one whose listener matters; null for any */
+    void awaitListener(ConsumerInbox consumer, int timeoutMillis) {
+        if (feed.awaitListener(consumer, timeoutMillis)) return;
         LOG.warn("LMQ616 A message listener has not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
+        // closing now would let the successor work beside this listener
+        if (feed.isLastExclusive())
+            feed.awaitListener(consumer, (EXCLUSIVE_CLOSE_TIMEOUTS - 1) * options.closeTimeoutMillis());
     }
 
     /**
@@ -415,7 +420,7 @@ final class SessionCore implements SessionXaResource.Session {
         Ending ending = new Ending()
                 .step(() -> awaitCompletions(time.forApplicationMillis()))
                 .step(inboxes::close)
-                .step(() -> awaitListener(time.forApplicationMillis()))
+                .step(() -> awaitListener(null, time.forApplicationMillis()))
                 .step(() -> sender.finishRerouting(time.forApplicationMillis()))
                 .step(this::markClosed)
                 .step(this::handOverBranchWork)

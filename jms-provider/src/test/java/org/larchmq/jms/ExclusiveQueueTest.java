@@ -1,0 +1,123 @@
+package org.larchmq.jms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.XASession;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationRules;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.jms.destination.LarchQueue;
+import org.larchmq.jms.extension.LarchMessages;
+
+/** The client with an exclusive queue. */
+class ExclusiveQueueTest extends XaFixture {
+    private final Queue ledger = new LarchQueue("ledger");
+
+    @Override
+    Broker startBroker(int port) throws Exception {
+        DestinationRules rules = DestinationRules.NONE.with("queue://ledger", DestinationSettings.EXCLUSIVE, "true");
+        BrokerSettings settings = TestSettings.small(data);
+        return Broker.start(settings.with(settings.network().withPort(port))
+                .with(new BrokerSettings.Destinations(true, Map.of(), rules)));
+    }
+
+    @BeforeEach
+    void sendSixInThreeGroups() throws JMSException {
+        Session session = connect().createSession();
+        for (int i = 0; i < 6; i++)
+            session.createProducer(ledger).send(LarchMessages.ordered(session.createTextMessage("" + i), "g" + i % 3));
+    }
+
+    private static void expectAll(MessageConsumer consumer) throws JMSException {
+        for (int i = 0; i < 6; i++) assertThat(next(consumer)).isEqualTo("" + i);
+    }
+
+    @Test
+    void aRollbackKeepsTheOrderAcrossGroups() throws Exception {
+        Session session = connect().createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer consumer = session.createConsumer(ledger);
+        next(consumer);
+        session.rollback();
+        expectAll(consumer);
+    }
+
+    @Test
+    void aListenerThatRecoversKeepsTheOrderAcrossGroups() throws Exception {
+        Session session = connect().createSession();
+        BlockingQueue<Message> seen = new LinkedBlockingQueue<>();
+        session.createConsumer(ledger).setMessageListener(message -> {
+            seen.add(message);
+            try {
+                if (text(message).equals("1")) session.recover();
+            } catch (JMSException e) {
+                throw new AssertionError(e);
+            }
+        });
+        for (String expected : "0 1 1! 2 3 4 5".split(" "))
+            assertThat(text(seen.take())).isEqualTo(expected);
+    }
+
+    @Test
+    void nothingOvertakesAnUndecidedBranch() throws Exception {
+        XASession session = connect().createXASession();
+        XAResource resource = session.getXAResource();
+        MessageConsumer consumer = session.createConsumer(ledger);
+        Xid first = newXid();
+        resource.start(first, XAResource.TMNOFLAGS);
+        next(consumer);
+        resource.end(first, XAResource.TMSUCCESS);
+        resource.prepare(first);
+        resource.start(newXid(), XAResource.TMNOFLAGS);
+        assertThat(consumer.receiveNoWait()).isNull();
+        connect().createXASession().getXAResource().rollback(first);
+        expectAll(consumer);
+    }
+
+    @Test
+    @Tag("slow")
+    void theSuccessorWaitsForAListenerThatOutlastsTheCloseTimeout() throws Exception {
+        Connection first = factories
+                .sibling("tcp://localhost:" + broker.port() + "?closeTimeout=2s")
+                .createConnection();
+        open.add(first);
+        CompletableFuture<Message> working = new CompletableFuture<>();
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        first.createSession().createConsumer(ledger).setMessageListener(message -> {
+            working.complete(message);
+            finished.join();
+        });
+        first.start();
+        working.get();
+        MessageConsumer successor = connect().createSession().createConsumer(ledger);
+        FutureTask<Void> closing = new FutureTask<>(() -> {
+            first.close();
+            return null;
+        });
+        new Thread(closing).start();
+        try {
+            assertThat(successor.receive(3_000)).isNull();
+        } finally {
+            finished.complete(null);
+        }
+        closing.get();
+        assertThat(next(successor)).isEqualTo("1");
+    }
+}
