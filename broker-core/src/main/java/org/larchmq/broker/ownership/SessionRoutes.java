@@ -2,6 +2,7 @@ package org.larchmq.broker.ownership;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -34,12 +35,15 @@ public final class SessionRoutes {
     public static final int STALE = Integer.MAX_VALUE;
 
     private static final int NO_DESTINATION = -1;
+    /** Twice as many handles as the client caches. */
+    private static final int MAX_DORMANT = 4_000;
 
     private final Ownership ownership;
     private final SessionOutput output;
     private final Map<Integer, Handle> handles = new HashMap<>(0);
     private final Map<Integer, Target> targets = new HashMap<>(0);
     private final MovedHandles moved = new MovedHandles();
+    private final Map<Integer, Dormant> dormant = new LinkedHashMap<>(0);
     private final Reopener reopener;
     private @Nullable Handle lastUsed;
     private String lastRefused = "";
@@ -58,6 +62,9 @@ public final class SessionRoutes {
         @Nullable
         Destination reopen(DestinationKind kind, String name);
     }
+
+    /** A handle whose destination was deleted as unused. */
+    private record Dormant(MovedHandles.Key key, Reopener creator) {}
 
     private record Handle(int number, Target target, long version) {}
 
@@ -133,9 +140,7 @@ public final class SessionRoutes {
 
     /** Applies new routes to the session's open destinations. */
     public void routesChanged(List<Destination> opened) {
-        for (Destination destination : opened) {
-            if (!targets.containsKey(destination.id())) register(destination, 0, 0);
-        }
+        for (Destination destination : opened) registerPlain(destination);
         targets.values().forEach(Target::update);
         moved.snapshot().forEach(this::reopenIfCurrent);
     }
@@ -240,6 +245,7 @@ public final class SessionRoutes {
     public boolean close(int number) {
         lastUsed = null;
         moved.remove(number);
+        dormant.remove(number);
         Handle handle = handles.remove(number);
         if (handle == null) return !targets.containsKey(number);
         handle.target.numbersByVersion.remove(handle.version, number);
@@ -259,6 +265,39 @@ public final class SessionRoutes {
         }
     }
 
+    /** Registers the handle of an open destination if that is merely its id. */
+    public void registerPlain(Destination destination) {
+        if (!targets.containsKey(destination.id())) register(destination, 0, 0);
+    }
+
+    /** Lets the next send on a handle of a deleted destination create that again. Call it before {@link #forget}. */
+    public void keepDormant(Destination deleted, Reopener creator) {
+        registerPlain(deleted);
+        Target target = targetOf(deleted, 0);
+        if (!target.isWritable) return;
+        for (Handle handle : target.handles) {
+            dormant.put(
+                    handle.number,
+                    new Dormant(new MovedHandles.Key(deleted.kind(), deleted.name(), handle.version), creator));
+            if (dormant.size() > MAX_DORMANT)
+                dormant.remove(dormant.keySet().iterator().next());
+        }
+    }
+
+    /** It is tried once, so that no later message on the handle overtakes a refused one. */
+    private void wake(int number) {
+        Dormant handle = dormant.remove(number);
+        if (handle == null) return;
+        Route route = ownership.routes().route(handle.key.name());
+        if (!isWritable(route)) {
+            if (follows) moved.add(number, handle.key);
+            return;
+        }
+        Destination destination = handle.creator.reopen(handle.key.kind(), handle.key.name());
+        if (destination != null)
+            add(new Handle(number, targetOf(destination, route.rule().fence()), handle.key.version()));
+    }
+
     /** For a handle without a destination: whether that is on another shard now, rather than deleted. */
     public boolean hasMoved(int number) {
         return moved.contains(number);
@@ -274,6 +313,7 @@ public final class SessionRoutes {
 
     /** Returns the id of the destination that takes a message, or {@link #STALE}. */
     public int resolve(int number, MessageRef message) {
+        if (!dormant.isEmpty()) wake(number);
         if (handleCount() == 0) return number == STALE && !follows ? NO_DESTINATION : number;
         Handle handle = find(number);
         if (handle == null) return targets.containsKey(number) || moved.contains(number) ? STALE : number;
@@ -285,7 +325,7 @@ public final class SessionRoutes {
 
     /** Returns a view of the messages with destination ids in place of handles. */
     public Messages resolve(Messages messages) {
-        if (handleCount() == 0) return messages;
+        if (handleCount() == 0 && dormant.isEmpty()) return messages;
         return new Messages() {
             @Override
             public int count() {

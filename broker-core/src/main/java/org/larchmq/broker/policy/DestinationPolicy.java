@@ -169,6 +169,13 @@ public final class DestinationPolicy {
         if (setting == DestinationSettings.EXPIRY_QUEUE && value.equals(Optional.of(pattern.name()))) {
             return Optional.of(prefix + "a queue cannot be its own expiry queue. Name another queue");
         }
+        if (setting == DestinationSettings.DELETE_UNUSED_AFTER
+                && !value.equals(DestinationSettings.NO_LIMIT)
+                && deadLetterQueues().contains(pattern.name())) {
+            return Optional.of(
+                    prefix
+                            + "a dead-letter or expiry queue is never deleted. Use expiry.timeToLive to remove its old messages");
+        }
         if (setting == DestinationSettings.MAX_DELIVERIES && isOwnDeadLetterQueue(pattern.name())) {
             return Optional.of(prefix + "it is its own dead-letter queue. Set its redelivery.deadLetterQueue first");
         }

@@ -121,8 +121,12 @@ public final class DestinationRemoval {
 
     /** Deletes a destination with its messages; the caller has checked that it may be deleted. */
     public void delete(Destination destination) {
+        delete(destination, false);
+    }
+
+    void delete(Destination destination, boolean asUnused) {
         journal.append(new DestinationDeleted(destination.id()));
-        holders.deleted(destination);
+        holders.deleted(destination, asUnused);
         if (destination.isTopic()) topicDeleted.accept(destination.name());
     }
 
@@ -133,9 +137,9 @@ public final class DestinationRemoval {
         delete(destination);
     }
 
-    /** Whether a destination is unused and empty, and no session has it open. */
+    /** Whether a destination is unused and empty, and no session needs it. */
     boolean isUnreferenced(Destination destination) {
-        if (holders.hasAny(destination) || destination.unsettledMessages() > 0) return false;
+        if (holders.isInUse(destination) || destination.unsettledMessages() > 0) return false;
         try {
             checkUnused(destination);
             checkEmpty(destination);

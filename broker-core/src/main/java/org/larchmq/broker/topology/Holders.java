@@ -19,6 +19,16 @@ public final class Holders {
 
         /** Drops every reference that leads to the deleted destination. */
         protected abstract void letGo();
+
+        /** Whether it shows that the destination is in use. */
+        protected boolean isInUse() {
+            return true;
+        }
+
+        /** Like {@link #letGo}, for a destination that was deleted as unused. */
+        protected void letGoOfUnused() {
+            letGo();
+        }
     }
 
     /** Call once for a holder, and call {@link #remove} when it is closed. */
@@ -41,14 +51,22 @@ public final class Holders {
         holder.next = null;
     }
 
-    boolean hasAny(Destination destination) {
-        return first.containsKey(destination);
+    boolean isInUse(Destination destination) {
+        for (Holder holder = first.get(destination); holder != null; holder = holder.next) {
+            if (holder.isInUse()) return true;
+        }
+        return false;
     }
 
     void deleted(Destination destination) {
+        deleted(destination, false);
+    }
+
+    void deleted(Destination destination, boolean asUnused) {
         for (Holder holder = first.get(destination); holder != null; holder = first.get(destination)) {
             remove(holder);
-            holder.letGo();
+            if (asUnused) holder.letGoOfUnused();
+            else holder.letGo();
         }
     }
 }

@@ -28,6 +28,7 @@ import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.routing.GroupTopicNames;
+import org.larchmq.store.io.StoreException;
 
 /**
  * The destinations that one session has opened by name, and uses by number from then on; its temporary ones end with it.
@@ -66,6 +67,21 @@ public final class SessionDestinations {
             if (!deleted.kind().isTemporary()) client.output().destinationDeleted(deleted.kind(), deleted.name());
         }
 
+        /** A native client never closes a handle, so one counts only if a send on it could not create the destination again. */
+        @Override
+        protected boolean isInUse() {
+            Destination destination = permit.destination();
+            return !client.protocol().equals(Client.NATIVE_PROTOCOL)
+                    || !topology.destinations().createsOnFirstUse()
+                    || !guard.allows(Permission.CREATE, destination.kind(), destination.name());
+        }
+
+        @Override
+        protected void letGoOfUnused() {
+            routes.keepDormant(permit.destination(), SessionDestinations.this::recreate);
+            letGo();
+        }
+
         void forget() {
             opened.remove(permit.destination().id());
             routes.forget(permit.destination());
@@ -96,6 +112,7 @@ public final class SessionDestinations {
 
     /** Checks a message against permissions and limits. Returns why it is refused; null when it is taken. */
     public Answer.Refused admit(Destination found, MessageRef message) {
+        found.countUse();
         return (found == lastOpened ? lastPermit : opened.get(found.id()).permit).admit(message);
     }
 
@@ -289,7 +306,26 @@ public final class SessionDestinations {
         return existing;
     }
 
+    /** Returns null if that is refused. The client then opens the destination by its name, and learns why. */
+    private Destination recreate(DestinationKind kind, String name) {
+        try {
+            guard.reserve(OpenObject.DESTINATION, opened.size() + routes.handleCount() + 1);
+            Destination destination = resolve(Permission.SEND, kind, name);
+            // a handle that the client has opened meanwhile must stay valid beside the dormant one
+            if (opened.containsKey(destination.id())) routes.registerPlain(destination);
+            hold(destination);
+            cycle.schedule();
+            return destination;
+        } catch (ProtocolException refused) {
+            return null;
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e;
+            return null;
+        }
+    }
+
     private void hold(Destination destination) {
+        destination.countUse();
         if (opened.containsKey(destination.id())) return;
         Handle handle = new Handle(guard.permitFor(destination, owns(destination)));
         opened.put(destination.id(), handle);

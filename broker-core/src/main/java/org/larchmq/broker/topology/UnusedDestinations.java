@@ -91,7 +91,7 @@ public final class UnusedDestinations {
         Idle since = idle.merge(
                 destination, new Idle(destination.uses(), now), (last, next) -> last.uses == next.uses ? last : next);
         if (TimeUnit.NANOSECONDS.toMillis(now - since.sinceNanos) < periodMillis) return;
-        topology.removal().delete(destination);
+        topology.removal().delete(destination, true);
         shard.cycle().schedule();
         LOG.info(
                 "LMQ256 Deleted {}, which was empty and unused for {} (deleteUnusedAfter)",

@@ -1,6 +1,7 @@
 package org.larchmq.broker.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.larchmq.broker.shard.PricesQueue;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
 
 class UnusedDestinationsTest extends PricesQueue {
 
@@ -26,7 +28,7 @@ class UnusedDestinationsTest extends PricesQueue {
         HALF,
         PREPARED,
         RETAINED,
-        PRODUCER,
+        PRODUCER_THAT_CANNOT_CREATE,
         CONSUMER,
         BROWSER,
         DEAD_LETTER_ROLE,
@@ -67,7 +69,11 @@ class UnusedDestinationsTest extends PricesQueue {
                 acknowledge(consumer, 1);
                 consumer.disconnect();
             }
-            case PRODUCER -> broker.connect("").queue("prices");
+            case PRODUCER_THAT_CANNOT_CREATE -> {
+                settings = settings.with(new BrokerSettings.Destinations(false, Map.of(), DestinationRules.NONE));
+                crash();
+                broker.connect("").queue("prices");
+            }
             case CONSUMER -> consume(0);
             case BROWSER ->
                 succeed(then -> broker.connect("")
@@ -130,5 +136,40 @@ class UnusedDestinationsTest extends PricesQueue {
         assertThat(prices()).isNull();
         redrive();
         assertThat(waiting()).containsExactly(1L);
+    }
+
+    @Test
+    void aCachedHandleDoesNotKeepItsQueueAndStillWorks() {
+        int handle = producer.queue("prices");
+        for (int round = 0; round < 3; round++) {
+            pass(100);
+            assertThat(prices()).isNull();
+            List<byte[]> message = List.of(encode(new Draft()));
+            if (round == 1) succeed(then -> producer.commit(1, List.of(handle), message, then));
+            else
+                assertThat(broker.receipt(then -> producer.send(handle, message.get(0), then)))
+                        .isEqualTo(ErrorCode.OK);
+            SimulatedClient consumer = consume(10);
+            assertThat(received(consumer)).containsExactly(lastNumber);
+            acknowledge(consumer, 1);
+            consumer.disconnect();
+        }
+    }
+
+    @Test
+    void publishingKeepsATopicWithoutSubscribers() {
+        int topic = producer.handle(DestinationKind.TOPIC, "news");
+        for (int i = 0; i < 4; i++) {
+            broker.receipt(then -> producer.send(topic, encode(new Draft()), then));
+            pass(40);
+        }
+        assertThat(broker.shard.state().destination(topic)).isNotNull();
+    }
+
+    @Test
+    void theSettingIsRefusedForADeadLetterQueue() {
+        assertThatThrownBy(
+                        () -> broker.administer(admin -> admin.changes().set("queue://DLQ", "deleteUnusedAfter", "1s")))
+                .hasMessageContaining("never deleted");
     }
 }
