@@ -60,6 +60,18 @@ final class Accounts {
         return isUnsecured && !isWithheld;
     }
 
+    void requireLogin() {
+        isAnonymous = false;
+    }
+
+    /** Whether a grant has a wildcard that matches only some names. */
+    boolean grantsPatterns() {
+        return !isWithheld
+                && grants.values().stream()
+                        .flatMap(given -> given.keySet().stream())
+                        .anyMatch(pattern -> pattern.contains("*") || pattern.endsWith(".#"));
+    }
+
     void allowGuests(Set<String> roles, Item source) {
         isAnonymous = true;
         for (String role : roles) guestRoles.put(role, source);

@@ -1,26 +1,30 @@
 package org.larchmq.server.migrate;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.selector.SelectorSyntaxException;
-import org.larchmq.broker.selector.Selectors;
 
 /** Translates the addresses and queues that an Artemis configuration declares. */
 @NullMarked
 final class ArtemisAddresses {
-    private static final Pattern CORE_IDENTIFIER = Pattern.compile("\\b(AMQ[A-Z]|_AMQ_)");
-
     private final Plan plan;
     private final ArtemisSyntax syntax;
+    private final ArtemisFailureQueues failures;
     private final Map<NameSet, Item> queues = new HashMap<>();
     private final Map<String, String> addressesOfQueues = new TreeMap<>();
+    private final Set<NameSet> wildcards = new HashSet<>();
 
-    ArtemisAddresses(Plan plan, ArtemisSyntax syntax) {
+    ArtemisAddresses(Plan plan, ArtemisSyntax syntax, ArtemisFailureQueues failures) {
         this.plan = plan;
         this.syntax = syntax;
+        this.failures = failures;
     }
 
     /** The element that declares each queue. */
@@ -28,37 +32,71 @@ final class ArtemisAddresses {
         return queues;
     }
 
-    /** The address of each anycast queue that is named differently from it. */
+    /** The address of each queue that is left out because it is named differently from it. */
     Map<String, String> addressesOfQueues() {
         return addressesOfQueues;
     }
 
+    /** The multicast addresses that are patterns. */
+    Set<NameSet> wildcards() {
+        return wildcards;
+    }
+
     void translate(Item root, Item core) {
-        for (Item address : core.take("addresses", "address")) {
-            Item name = address.require("@name").translated();
-            for (Item anycast : address.take("anycast")) {
-                if (!anycast.has("queue")) plan.declare(Kind.QUEUE, name.value(), name);
-                for (Item queue : anycast.take("queue")) queue(name.value(), queue);
-            }
-            if (address.has("multicast") || !address.has("anycast"))
-                plan.declare(Kind.TOPIC, name.value(), name)
-                        .ifPresent(topic ->
-                                address.take("multicast", "queue").forEach(queue -> subscription(topic, queue)));
-            if (address.has("multicast") && address.has("anycast"))
-                address.note("The queue and the topic are separate: a message goes to only one of them.");
+        core.take("addresses", "address").forEach(this::address);
+        Map<String, List<Item>> byAddress = new LinkedHashMap<>();
+        for (Item queue : core.take("queues", "queue")) {
+            Item address = queue.find("address").orElse(queue.require("@name")).translated();
+            byAddress
+                    .computeIfAbsent(address.value(), absent -> new ArrayList<>())
+                    .add(queue);
         }
-        for (Item queue : core.take("queues", "queue"))
-            queue(
-                    queue.find("address")
-                            .orElse(queue.require("@name"))
-                            .translated()
-                            .value(),
-                    queue);
+        byAddress.forEach((address, bound) -> {
+            if (failures.isFailureAddress(address)) failureAddress(address, bound, false, bound.get(0));
+            else bound.forEach(queue -> queue(address, queue));
+        });
         for (Kind kind : Kind.values()) {
             for (Item destination : root.take("jms", kind.word())) {
                 Item name = destination.require("@name");
                 plan.declare(kind, name.value(), name);
             }
+        }
+    }
+
+    private void address(Item address) {
+        Item name = address.require("@name").translated();
+        if (failures.isFailureAddress(name.value())) {
+            List<Item> bound = new ArrayList<>(address.take("anycast", "queue"));
+            bound.addAll(address.take("multicast", "queue"));
+            failureAddress(name.value(), bound, address.has("multicast") || !address.has("anycast"), name);
+            return;
+        }
+        for (Item anycast : address.take("anycast")) {
+            if (!anycast.has("queue")) plan.declare(Kind.QUEUE, name.value(), name);
+            for (Item queue : anycast.take("queue")) queue(name.value(), queue);
+        }
+        if (address.has("multicast") || !address.has("anycast")) {
+            Optional<NameSet> pattern = new ArtemisMatch(name.value(), syntax)
+                    .destinations(Kind.TOPIC)
+                    .filter(names -> !names.isLiteral());
+            pattern.ifPresent(wildcards::add);
+            Optional<NameSet> topic = pattern.or(() -> plan.declare(Kind.TOPIC, name.value(), name));
+            for (Item queue : address.take("multicast", "queue")) {
+                if (topic.isPresent()) ArtemisSubscriptions.translate(topic.get(), queue, plan);
+                else queue.unsupported("It is left out with its address.");
+            }
+        }
+        if (address.has("multicast") && address.has("anycast"))
+            address.note("The queue and the topic are separate: a message goes to only one of them.");
+    }
+
+    private void failureAddress(String address, List<Item> bound, boolean isMulticast, Item source) {
+        String target = failures.choose(address, bound, isMulticast);
+        plan.declare(Kind.QUEUE, syntax.queueName(target), source);
+        for (Item queue : bound) {
+            String name = queue.require("@name").value();
+            if (name.equals(target)) queue(target, queue);
+            else addressesOfQueues.put(name, address);
         }
     }
 
@@ -70,29 +108,6 @@ final class ArtemisAddresses {
             addressesOfQueues.put(name.value(), address);
             queue.unsupported(
                     "It is named differently from its address, and is not created. Let producers and consumers use one name.");
-        }
-    }
-
-    private void subscription(NameSet topic, Item queue) {
-        String filter = queue.take("filter", "@string").stream()
-                .map(Item::value)
-                .findFirst()
-                .orElse("");
-        if (isSelector(filter))
-            plan.subscribe(
-                    topic, topic + "::" + queue.require("@name").translated().value(), filter, queue);
-        else
-            queue.unsupported(
-                    "Its filter is not a standard selector, so it is not created. Rewrite the filter, for example with JMSPriority in place of AMQPriority.");
-    }
-
-    private static boolean isSelector(String filter) {
-        if (filter.isEmpty()) return true;
-        try {
-            new Selectors().parse(filter);
-            return !CORE_IDENTIFIER.matcher(filter.replaceAll("'[^']*'", "")).find();
-        } catch (SelectorSyntaxException e) {
-            return false;
         }
     }
 }

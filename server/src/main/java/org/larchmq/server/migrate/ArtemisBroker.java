@@ -19,9 +19,11 @@ final class ArtemisBroker {
             plan.remarks()
                     .add("The file is read as one of Artemis 1, so jms.queue and jms.topic are not part of the names."
                             + " If it is for Artemis 2, add an empty <addresses/> and migrate again.");
-        ArtemisAddresses addresses = new ArtemisAddresses(plan, syntax);
+        ArtemisFailureQueues failures = new ArtemisFailureQueues(core, syntax, plan);
+        ArtemisAddresses addresses = new ArtemisAddresses(plan, syntax, failures);
         addresses.translate(root, core);
-        new ArtemisPolicies(core, syntax, plan, addresses.queues()).translate();
+        new ArtemisPolicies(core, syntax, plan, addresses.queues(), failures).translate();
+        failures.declare();
         core.take("acceptors", "acceptor").forEach(listeners::acceptor);
         for (Item free : core.take("min-disk-free")) {
             if (free.bytes() > 0) plan.set("store.reserved", Units.size(free.bytes()), free);
@@ -29,7 +31,7 @@ final class ArtemisBroker {
         overrides(sources, plan);
         if (core.take("security-enabled").stream().allMatch(Item::isTrue)) {
             logins(sources, core, plan);
-            new ArtemisPermissions(core, syntax, plan).translate(addresses.addressesOfQueues());
+            new ArtemisPermissions(core, syntax, plan, failures).translate(addresses);
             quotas(core, plan.accounts());
         } else {
             plan.accounts().disableSecurity();

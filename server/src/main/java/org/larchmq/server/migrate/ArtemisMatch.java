@@ -73,11 +73,21 @@ final class ArtemisMatch {
     }
 
     boolean covers(NameSet addresses) {
-        if (names.isPresent()) return names.get().covers(addresses);
+        if (names.isPresent()) return names.get().covers(addresses) && !needsEmptyWildcard(names.get(), addresses);
         return addresses.isLiteral()
                 && expression
                         .filter(regex -> regex.matcher(addresses.toString()).matches())
                         .isPresent();
+    }
+
+    /** In Artemis, a wildcard after a dot stands for at least one character. */
+    private static boolean needsEmptyWildcard(NameSet pattern, NameSet covered) {
+        int count = pattern.words().size();
+        List<String> words = covered.words();
+        for (int i = 0; i < count; i++) {
+            if (words.get(i).isEmpty() && !pattern.words().get(i).isEmpty()) return true;
+        }
+        return count > 0 && words.subList(count, words.size()).equals(List.of(""));
     }
 
     /** Returns a set that contains all the given addresses that match, or nothing if none can. */

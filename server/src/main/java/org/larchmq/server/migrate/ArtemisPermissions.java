@@ -34,6 +34,7 @@ final class ArtemisPermissions {
     private static final String DELETE_DURABLE = "deleteDurableQueue";
     private static final String CREATE_NON_DURABLE = "createNonDurableQueue";
     private static final String DELETE_NON_DURABLE = "deleteNonDurableQueue";
+    private static final String SOME_PART = "a part of it";
     private static final List<Permission> MESSAGING = List.copyOf(EnumSet.complementOf(EnumSet.of(Permission.MANAGE)));
 
     /** Temporary destinations have names of this form. */
@@ -50,33 +51,50 @@ final class ArtemisPermissions {
         }
     }
 
-    /** A setting that decides on some names besides their best match. One for a queue does not restrict sending to the address. */
-    private record Restriction(ArtemisMatch names, Setting setting, boolean includesSend) {}
+    /**
+     * A setting that decides on some names besides their best match. One for a queue does not restrict sending to the address.
+     *
+     * @param part what the report calls these names
+     */
+    private record Restriction(
+            ArtemisMatch names, Setting setting, boolean includesSend, Set<Kind> kinds, String part) {
+        Restriction(ArtemisMatch names, Setting setting, boolean includesSend) {
+            this(names, setting, includesSend, EnumSet.allOf(Kind.class), SOME_PART);
+        }
+    }
 
     private record Given(String role, Kind kind, Permission permission) {}
 
     private final Item core;
     private final ArtemisSyntax syntax;
     private final Plan plan;
+    private final ArtemisFailureQueues failures;
     private final List<Setting> settings = new ArrayList<>();
     private final List<Restriction> restrictions = new ArrayList<>();
     private final Map<NameSet, Setting> ofOwnQueue = new LinkedHashMap<>();
     private final Map<Given, List<NameSet>> granted = new HashMap<>();
 
-    ArtemisPermissions(Item core, ArtemisSyntax syntax, Plan plan) {
+    ArtemisPermissions(Item core, ArtemisSyntax syntax, Plan plan, ArtemisFailureQueues failures) {
         this.core = core;
         this.syntax = syntax;
         this.plan = plan;
+        this.failures = failures;
     }
 
-    /** Translates the settings, given the address of each anycast queue that is named differently from it. */
-    void translate(Map<String, String> addressesOfQueues) {
+    void translate(ArtemisAddresses declared) {
         Collection<Setting> all = read();
         all.forEach(this::classify);
-        addressesOfQueues.forEach((queue, address) -> restrict(queue, address, all));
+        declared.addressesOfQueues().forEach((queue, address) -> restrict(Kind.QUEUE, queue, address, false, all));
+        failures.addressesOfQueues()
+                .forEach((queue, address) -> restrict(
+                        Kind.QUEUE, syntax.address(Kind.QUEUE, queue), syntax.address(Kind.QUEUE, address), true, all));
         for (Kind kind : Kind.values()) {
+            for (NameSet name : plan.destinations(kind)) {
+                String address = syntax.address(kind, name.toString());
+                if (name.hasEmptyWord()) restrict(kind, address, address, true, all);
+            }
             Set<NameSet> sets = new HashSet<>(plan.destinations(kind));
-            if (kind == Kind.QUEUE) sets.addAll(ofOwnQueue.keySet());
+            sets.addAll(kind == Kind.QUEUE ? ofOwnQueue.keySet() : declared.wildcards());
             for (Setting setting : settings) setting.match().destinations(kind).ifPresent(sets::add);
             Map<DestinationPattern, NameSet> widestFirst = new TreeMap<>(Comparator.reverseOrder());
             for (NameSet names : sets) widestFirst.put(DestinationPattern.parse(kind.address(names)), names);
@@ -132,8 +150,8 @@ final class ArtemisPermissions {
             if (!syntax.hasJmsPrefixes() || parts[0].startsWith("jms.") || parts[0].equals(syntax.anyWords())) return;
             // The core address "a" and the JMS queue "jms.queue.a" get the same name.
             for (Kind kind : Kind.values())
-                restrictions.add(new Restriction(
-                        new ArtemisMatch("jms." + kind.word() + "." + parts[0], syntax), setting, true));
+                restrictions.add(
+                        new Restriction(new ArtemisMatch(syntax.address(kind, parts[0]), syntax), setting, true));
             return;
         }
         ArtemisMatch address = new ArtemisMatch(parts[0], syntax);
@@ -149,15 +167,20 @@ final class ArtemisPermissions {
                                     + " that both this setting and the address's allow get them. Use `larchmq permission grant` for others.");
     }
 
-    private void restrict(String queue, String address, Collection<Setting> all) {
+    /** Keeps the patterns that match a name from granting more than the settings of its address allow. */
+    private void restrict(Kind kind, String queue, String address, boolean includesSend, Collection<Setting> all) {
         ArtemisMatch name = new ArtemisMatch(queue, syntax);
         List<Setting> deciding =
                 new ArrayList<>(NameSet.literal(address).map(this::deciding).orElse(List.of()));
         if (deciding.isEmpty()) deciding.add(new Setting(new ArtemisMatch(address, syntax), core, Map.of()));
+        NameSet qualified = NameSet.literal(address + "::" + queue).orElse(NameSet.ALL);
         all.stream()
-                .filter(setting -> setting.match().toString().equals(address + "::" + queue))
+                .filter(setting -> setting.match().toString().contains("::")
+                        && setting.match().mayOverlap(qualified).isPresent())
                 .forEach(deciding::add);
-        for (Setting setting : deciding) restrictions.add(new Restriction(name, setting, false));
+        String part = "it on '" + queue + (queue.equals(address) ? "'" : "', a queue of the address '" + address + "'");
+        for (Setting setting : deciding)
+            restrictions.add(new Restriction(name, setting, includesSend, Set.of(kind), part));
     }
 
     /** Returns the settings that can be the best match of one of the addresses; none if an address may have no match. */
@@ -177,18 +200,21 @@ final class ArtemisPermissions {
     }
 
     private void grant(Kind kind, NameSet names) {
-        NameSet addresses = names.under(syntax.parents(kind));
+        NameSet spelled = names.under(syntax.parents(kind));
+        NameSet addresses = kind == Kind.QUEUE ? failures.addressOf(names).under(syntax.parents(kind)) : spelled;
         List<Setting> ofAddress = deciding(addresses);
         List<Restriction> further = restrictions.stream()
-                .filter(each -> each.names().mayOverlap(addresses).isPresent())
+                .filter(each -> each.kinds().contains(kind)
+                        && each.names().mayOverlap(spelled).isPresent())
                 .toList();
         Setting own = kind == Kind.QUEUE ? ofOwnQueue.get(names) : null;
         for (Permission permission : MESSAGING) {
             boolean reads = permission == Permission.CONSUME || permission == Permission.BROWSE;
             List<Setting> offering = own != null && reads ? List.of(own) : ofAddress;
-            List<Setting> deciding = new ArrayList<>(offering);
+            List<Restriction> deciding = new ArrayList<>();
+            for (Setting setting : offering) deciding.add(new Restriction(setting.match(), setting, true));
             for (Restriction each : further) {
-                if (permission != Permission.SEND || each.includesSend()) deciding.add(each.setting());
+                if (permission != Permission.SEND || each.includesSend()) deciding.add(each);
             }
             for (Setting setting : offering) {
                 if (!(own != null && reads) && !setting.match().covers(addresses)) continue;
@@ -198,23 +224,25 @@ final class ArtemisPermissions {
         }
     }
 
-    private void offer(Given given, NameSet names, Setting setting, List<Setting> deciding) {
+    private void offer(Given given, NameSet names, Setting setting, List<Restriction> deciding) {
         String role = given.role();
         List<String> types = typesFor(given.kind(), given.permission());
         Item source = setting.of(role).get(types.get(0));
         if (source == null || !setting.allows(role, types)) return;
         String pattern = given.kind().address(names);
         markUsed(setting, role, types);
-        Optional<Setting> narrower =
-                deciding.stream().filter(each -> !each.allows(role, types)).findFirst();
+        Optional<Restriction> narrower = deciding.stream()
+                .filter(each -> !each.setting().allows(role, types))
+                .findFirst();
         if (narrower.isPresent()) {
-            source.unsupported("'%s' does not get %s on %s, because '%s' (%s) denies a part of it."
+            source.unsupported("'%s' does not get %s on %s, because '%s' (%s) denies %s."
                     .formatted(
                             role,
                             given.permission(),
                             pattern,
-                            narrower.get().match(),
-                            narrower.get().element().place()));
+                            narrower.get().setting().match(),
+                            narrower.get().setting().element().place(),
+                            narrower.get().part()));
             plan.remarks()
                     .add(
                             "LarchMQ has no deny rules. Where a narrower setting takes a permission away, the wider one is"

@@ -53,15 +53,18 @@ final class ArtemisPolicies {
     private final Item core;
     private final ArtemisSyntax syntax;
     private final Plan plan;
+    private final ArtemisFailureQueues failures;
     private final Map<NameSet, Item> queues;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Set<Item> refusingCreation = new LinkedHashSet<>();
     private boolean createsSomewhere;
 
-    ArtemisPolicies(Item core, ArtemisSyntax syntax, Plan plan, Map<NameSet, Item> queues) {
+    ArtemisPolicies(
+            Item core, ArtemisSyntax syntax, Plan plan, Map<NameSet, Item> queues, ArtemisFailureQueues failures) {
         this.core = core;
         this.syntax = syntax;
         this.plan = plan;
+        this.failures = failures;
         this.queues = queues;
     }
 
@@ -90,17 +93,18 @@ final class ArtemisPolicies {
     }
 
     private Policy policy(Kind kind, NameSet names) {
-        NameSet addresses = names.under(syntax.parents(kind));
+        NameSet origin = kind == Kind.QUEUE ? failures.addressOf(names) : names;
+        NameSet addresses = origin.under(syntax.parents(kind));
         Merged merged = new Merged(settings.values().stream()
                 .filter(each -> each.match().covers(addresses))
                 .toList());
         Policy policy = new Policy(DEFAULTS);
         redelivery(merged, policy);
-        if (!failureQueue(merged, names, "dead-letter", policy))
+        if (!failureQueue(merged, origin, "dead-letter", policy))
             plan.remarks()
                     .add(
-                            "Without a dead-letter address, Artemis discards a message after its last attempt. LarchMQ moves it to DLQ.");
-        failureQueue(merged, names, "expiry", policy);
+                            "Without a dead-letter address, Artemis discards a message after its last attempt. LarchMQ moves it to DLQ, whose readers can see it.");
+        failureQueue(merged, origin, "expiry", policy);
         boolean neverExpires = merged.settings().stream()
                 .flatMap(each -> each.element().find("no-expiry").stream())
                 .anyMatch(Item::isTrue);
@@ -138,13 +142,12 @@ final class ArtemisPolicies {
         String prefix = merged.take(purpose + "-queue-prefix").map(Item::value).orElse(isExpiry ? "EXP." : "DLQ.");
         String suffix = merged.take(purpose + "-queue-suffix").map(Item::value).orElse("");
         if (address.isEmpty()) return false;
-        String shared = syntax.queueName(address.get().value());
-        policy.setQueue(setting, shared, address.get());
-        if (NameSet.literal(shared)
-                .filter(plan.destinations(Kind.TOPIC)::contains)
-                .isPresent())
-            address.get().unsupported("The messages go to a queue of this name, not to the subscribers of the topic.");
-        individual.ifPresent(item -> policy.setOwnQueue(setting, prefix, names, suffix, item));
+        failures.setShared(policy, setting, address.get());
+        if (individual.isEmpty() || names.toString().equals(address.get().value())) return true;
+        Item source = individual.get();
+        policy.ownQueue(setting, prefix, names, suffix, source)
+                .filter(queue -> failures.addOwn(queue, address.get(), source))
+                .ifPresent(queue -> policy.setQueue(setting, queue, source));
         return true;
     }
 

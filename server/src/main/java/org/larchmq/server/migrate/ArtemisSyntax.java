@@ -42,6 +42,10 @@ record ArtemisSyntax(String delimiter, String oneWord, String anyWords, boolean 
         return hasJmsPrefixes ? List.of("jms", kind.word()) : List.of();
     }
 
+    String address(Kind kind, String name) {
+        return hasJmsPrefixes ? "jms." + kind.word() + "." + name : name;
+    }
+
     String queueName(String address) {
         return hasJmsPrefixes ? address.replaceFirst("^jms\\.queue\\.", "") : address;
     }

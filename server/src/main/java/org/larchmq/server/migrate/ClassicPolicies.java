@@ -1,8 +1,11 @@
 package org.larchmq.server.migrate;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.Units;
@@ -42,12 +45,14 @@ final class ClassicPolicies {
     }
 
     private final Item broker;
+    private final VirtualTopics virtual;
     private final EntryMap policies;
     private final EntryMap redeliveries;
     private final boolean purges;
 
-    ClassicPolicies(Item broker) {
+    ClassicPolicies(Item broker, VirtualTopics virtual) {
         this.broker = broker;
+        this.virtual = virtual;
         policies = EntryMap.of(broker.take("destinationPolicy", "policyMap"), "policyEntries", "policyEntry");
         redeliveries = EntryMap.of(
                 broker.take("plugins", "redeliveryPlugin", "redeliveryPolicyMap", "redeliveryPolicyMap"),
@@ -59,35 +64,77 @@ final class ClassicPolicies {
     void translate(Plan plan) {
         List<ClassicEntry> entries = Stream.concat(policies.entries().stream(), redeliveries.entries().stream())
                 .toList();
+        List<NameSet> queues = new ArrayList<>();
+        List<NameSet> topics = new ArrayList<>(List.of(VirtualTopics.TOPICS));
         for (ClassicEntry entry : entries) {
-            if (entry.kind() == Kind.QUEUE && entry.text().startsWith("Consumer."))
+            (entry.kind() == Kind.QUEUE ? queues : topics).add(entry.names());
+            if (entry.kind() == Kind.TOPIC) continue;
+            VirtualTopics.topicsOf(entry.names()).ifPresent(topics::add);
+            if (virtual.singlesOut(entry.names()))
                 entry.element()
-                        .require("@queue")
                         .unsupported(
-                                "The consumer queues of a virtual topic have the settings of the topic. Write a rule for that.");
+                                "It does not apply to the consumer queues of a virtual topic, which all have the same"
+                                        + " settings. Write it for Consumer.*.VirtualTopic.TOPIC instead.");
         }
-        RuleBuilder.build(
-                plan,
-                broker,
-                kind -> entries.stream()
-                        .filter(entry -> entry.kind() == kind)
-                        .map(ClassicEntry::names)
-                        .toList(),
-                this::policy);
+        RuleBuilder.build(plan, broker, kind -> kind == Kind.QUEUE ? queues : topics, this::policy);
         plan.remarks()
                 .add(
-                        "Classic redelivers in the client. Where no redelivery plugin applies, the settings have the client's default of"
-                                + " 7 attempts, a second apart. Copy any RedeliveryPolicy of your applications into destinations.rules.");
+                        "Classic redelivers in the client. The settings assume its default of 7 attempts, a second apart, and add those"
+                                + " of a redelivery plugin. Copy any RedeliveryPolicy of your applications into destinations.rules.");
+        plan.remarks()
+                .add(
+                        "All subscribers of a virtual topic get the redelivery and dead-letter settings of its consumer queues."
+                                + " A consumer queue is never exclusive, and is not deleted when it is unused.");
         plan.remarks()
                 .add(
                         "Classic discards failed and expired non-persistent messages by default. LarchMQ treats them like persistent ones.");
     }
 
     private Policy policy(Kind kind, NameSet names) {
+        Policy policy = ownPolicy(kind, names);
+        if (kind == Kind.QUEUE || !virtual.isEnabled() || !VirtualTopics.TOPICS.covers(names)) return policy;
+        Policy ofQueues = consumerQueuePolicy(VirtualTopics.queuesOf(names));
+        ofQueues.values().forEach((setting, value) -> {
+            if (value.equals(policy.values().put(setting, value)) || !virtual.isMentioned()) return;
+            Optional<Item> overridden = setting.equals(Policy.MAX_DELIVERIES) || setting.equals(Policy.DELAYS)
+                    ? redeliveries.best(kind, names)
+                    : policies.best(kind, names).flatMap(entry -> entry.find("deadLetterStrategy"));
+            overridden.ifPresent(item -> item.partly(
+                    "Direct subscribers of a virtual topic get the settings of its consumer queues instead."));
+        });
+        return policy;
+    }
+
+    /** Returns the settings of consumer queues that their topic can have, and reports the others. */
+    private Policy consumerQueuePolicy(NameSet queues) {
+        Policy policy = new Policy(DEFAULTS);
+        redeliveries.best(Kind.QUEUE, queues).ifPresent(entry -> redelivery(entry, policy));
+        policies.best(Kind.QUEUE, queues).ifPresent(entry -> {
+            deadLetters(entry, policy, strategy -> {
+                if (virtual.isMentioned())
+                    strategy.partly("The consumer queues of a virtual topic share '" + Product.CLASSIC.deadLetterQueue
+                            + "'. Set " + Policy.DEAD_LETTER_QUEUE + " for the topic.");
+            });
+            if (!virtual.isMentioned()) return;
+            for (Item exclusive : entry.take("@allConsumersExclusiveByDefault")) {
+                if (exclusive.isTrue())
+                    exclusive.unsupported(
+                            "A consumer queue of a virtual topic cannot be exclusive. To keep the order, give the messages one JMSXGroupID.");
+            }
+            for (Item deletes : entry.take("@gcInactiveDestinations")) {
+                if (deletes.isTrue() && purges)
+                    deletes.unsupported(
+                            "An unused consumer queue of a virtual topic goes on collecting messages. Use `larchmq destination delete`.");
+            }
+        });
+        return policy;
+    }
+
+    private Policy ownPolicy(Kind kind, NameSet names) {
         Policy policy = new Policy(DEFAULTS);
         redeliveries.best(kind, names).ifPresent(entry -> redelivery(entry, policy));
         policies.best(kind, names).ifPresent(entry -> {
-            deadLetters(entry, kind, names, policy);
+            deadLetters(entry, policy, strategy -> ownQueue(strategy, kind, names, policy));
             entry.find("@allConsumersExclusiveByDefault").ifPresent(exclusive -> {
                 if (kind == Kind.QUEUE) policy.set(Policy.EXCLUSIVE, exclusive.isTrue(), exclusive);
                 else exclusive.unnecessary("It has no effect on topics.");
@@ -106,10 +153,31 @@ final class ClassicPolicies {
         return policy;
     }
 
+    /**
+     * The plugin resends a message when the client has given up. The client then counts on from the number of resends, so each
+     * round has one attempt fewer, down to a single one.
+     */
     private static void redelivery(Item entry, Policy policy) {
+        long resends = number(entry, "@maximumRedeliveries", DEFAULT_REDELIVERIES);
+        IntToLongFunction resendDelay = resendDelay(entry);
+        long lastRound = resends < 0 ? DEFAULT_REDELIVERIES : Math.min(resends, DEFAULT_REDELIVERIES);
+        List<Long> early = new ArrayList<>();
+        for (int round = 0; round <= lastRound; round++) {
+            if (round > 0) early.add(resendDelay.applyAsLong(round - 1));
+            for (int count = round; count < DEFAULT_REDELIVERIES; count++) early.add(DEFAULT_DELAY_MILLIS);
+        }
+        int ofClient = early.size() - (int) lastRound;
         policy.setAttempts(
-                number(entry, "@maximumRedeliveries", DEFAULT_REDELIVERIES) + 1,
-                entry.find("@maximumRedeliveries").orElse(entry));
+                resends < 0 ? 0 : 1 + ofClient + resends,
+                entry.find("@maximumRedeliveries")
+                        .orElse(entry)
+                        .note("A client's default RedeliveryPolicy adds " + ofClient + " attempts."));
+        policy.setDelays(
+                earlier -> earlier < early.size() ? early.get(earlier) : resendDelay.applyAsLong(earlier - ofClient),
+                entry);
+    }
+
+    private static IntToLongFunction resendDelay(Item entry) {
         long first = number(entry, "@initialRedeliveryDelay", DEFAULT_DELAY_MILLIS);
         long later = number(entry, "@redeliveryDelay", DEFAULT_DELAY_MILLIS);
         long max = number(entry, "@maximumRedeliveryDelay", -1);
@@ -117,34 +185,22 @@ final class ClassicPolicies {
                 .map(item -> item.translated().factor())
                 .orElse(DEFAULT_MULTIPLIER);
         boolean grows = entry.take("@useExponentialBackOff").stream().anyMatch(Item::isTrue) && factor > 1;
-        policy.setDelays(
-                earlier -> {
-                    if (earlier == 0) return first;
-                    if (!grows) return later;
-                    long delay = (long)
-                            (first > 0 ? first * Math.pow(factor, earlier) : later * Math.pow(factor, earlier - 1));
-                    return max >= 0 && delay > max ? Math.max(max, later) : delay;
-                },
-                entry);
+        return earlier -> {
+            if (earlier == 0) return first;
+            if (!grows) return later;
+            long delay = (long) (first > 0 ? first * Math.pow(factor, earlier) : later * Math.pow(factor, earlier - 1));
+            return max >= 0 && delay > max ? Math.max(max, later) : delay;
+        };
     }
 
-    private static void deadLetters(Item entry, Kind kind, NameSet names, Policy policy) {
+    private static void deadLetters(Item entry, Policy policy, Consumer<Item> ifIndividual) {
         List<Item> shared = entry.take("deadLetterStrategy", "sharedDeadLetterStrategy");
         for (Item strategy : shared) {
             for (Item name : strategy.take("deadLetterQueue", "queue", "@physicalName"))
                 policy.setQueue(Policy.DEAD_LETTER_QUEUE, name.value(), name);
         }
         List<Item> individual = entry.take("deadLetterStrategy", "individualDeadLetterStrategy");
-        for (Item strategy : individual) {
-            String standard = kind == Kind.QUEUE ? "ActiveMQ.DLQ.Queue." : "ActiveMQ.DLQ.Topic.";
-            String prefix = strategy.find("@" + kind.word() + "Prefix")
-                    .map(item -> item.translated().value())
-                    .orElse(standard);
-            String suffix = strategy.find("@" + kind.word() + "Suffix")
-                    .map(item -> item.translated().value())
-                    .orElse("");
-            policy.setOwnQueue(Policy.DEAD_LETTER_QUEUE, prefix, names, suffix, strategy);
-        }
+        individual.forEach(ifIndividual);
         boolean keepsExpired = Stream.concat(shared.stream(), individual.stream())
                 .flatMap(strategy -> strategy.take("@processExpired").stream())
                 .allMatch(Item::isTrue);
@@ -152,6 +208,18 @@ final class ClassicPolicies {
                 .put(
                         Policy.EXPIRY_QUEUE,
                         keepsExpired ? policy.values().getOrDefault(Policy.DEAD_LETTER_QUEUE, "none") : "none");
+    }
+
+    private static void ownQueue(Item strategy, Kind kind, NameSet names, Policy policy) {
+        String standard = kind == Kind.QUEUE ? "ActiveMQ.DLQ.Queue." : "ActiveMQ.DLQ.Topic.";
+        String prefix = strategy.find("@" + kind.word() + "Prefix")
+                .map(item -> item.translated().value())
+                .orElse(standard);
+        String suffix = strategy.find("@" + kind.word() + "Suffix")
+                .map(item -> item.translated().value())
+                .orElse("");
+        policy.ownQueue(Policy.DEAD_LETTER_QUEUE, prefix, names, suffix, strategy)
+                .ifPresent(queue -> policy.setQueue(Policy.DEAD_LETTER_QUEUE, queue, strategy));
     }
 
     private static long number(Item element, String attribute, long fallback) {

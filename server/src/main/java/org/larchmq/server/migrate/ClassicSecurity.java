@@ -18,17 +18,17 @@ final class ClassicSecurity {
             "(redelivery|loggingBroker|timeStampingBroker|statisticsBroker|discardingDLQBroker"
                     + "|runtimeConfiguration|forcePersistencyModeBroker|traceBrokerPath|connectionDotFile|destinationDotFile|destinations"
                     + "|virtualSelectorCacheBroker|udpTraceBroker|multicastTraceBroker)Plugin|xi:include";
-    private static final NameSet VIRTUAL_TOPICS = NameSet.of("VirtualTopic.#");
-    private static final List<String> CONSUMER_PREFIX = List.of("Consumer", "*");
 
     private final Sources sources;
     private final Item broker;
+    private final VirtualTopics virtual;
     private final Plan plan;
     private final Accounts accounts;
 
-    ClassicSecurity(Sources sources, Item broker, Plan plan) {
+    ClassicSecurity(Sources sources, Item broker, VirtualTopics virtual, Plan plan) {
         this.sources = sources;
         this.broker = broker;
+        this.virtual = virtual;
         this.plan = plan;
         this.accounts = plan.accounts();
     }
@@ -111,12 +111,6 @@ final class ClassicSecurity {
     }
 
     private void grantEntries(List<ClassicEntry> entries) {
-        boolean allowsVirtualTopics =
-                broker.find("@useVirtualTopics").map(Item::isTrue).orElse(true);
-        boolean usesVirtualTopics = broker.tree()
-                .anyMatch(item -> item.name().equals("virtualTopic")
-                        || item.raw().contains("VirtualTopic")
-                        || item.raw().startsWith("Consumer."));
         for (ClassicEntry entry : entries) {
             String pattern = entry.kind().address(entry.names());
             for (String group : groups(entry.element(), "@write"))
@@ -124,11 +118,11 @@ final class ClassicSecurity {
             for (String group : groups(entry.element(), "@admin"))
                 grant(group, pattern, entry.element(), Permission.CREATE, Permission.DELETE);
             for (String group : groups(entry.element(), "@read")) {
-                boolean needsCheck = usesVirtualTopics || (entry.kind() == Kind.TOPIC && allowsVirtualTopics);
+                boolean needsCheck = virtual.isMentioned() || (entry.kind() == Kind.TOPIC && virtual.isEnabled());
                 List<NameSet> readable = !needsCheck || checkVirtualTopics(entry, group, entries)
                         ? List.of(entry.names())
                         : plan.destinations(Kind.TOPIC).stream()
-                                .filter(topic -> entry.names().covers(topic) && !VIRTUAL_TOPICS.covers(topic))
+                                .filter(topic -> entry.names().covers(topic) && !VirtualTopics.TOPICS.covers(topic))
                                 .toList();
                 for (NameSet names : readable)
                     grant(group, entry.kind().address(names), entry.element(), Permission.CONSUME, Permission.BROWSE);
@@ -142,11 +136,11 @@ final class ClassicSecurity {
      */
     private static boolean checkVirtualTopics(ClassicEntry entry, String group, List<ClassicEntry> entries) {
         boolean isQueue = entry.kind() == Kind.QUEUE;
-        Optional<NameSet> topics = (isQueue ? entry.names().relativeTo(CONSUMER_PREFIX) : Optional.of(entry.names()))
-                .flatMap(VIRTUAL_TOPICS::intersect);
+        Optional<NameSet> topics =
+                isQueue ? VirtualTopics.topicsOf(entry.names()) : VirtualTopics.TOPICS.intersect(entry.names());
         if (topics.isEmpty()) return true;
         if (reads(group, Kind.TOPIC, topics.get(), entries)
-                && reads(group, Kind.QUEUE, topics.get().under(CONSUMER_PREFIX), entries)) return true;
+                && reads(group, Kind.QUEUE, VirtualTopics.queuesOf(topics.get()), entries)) return true;
         entry.element()
                 .require("@read")
                 .unsupported(

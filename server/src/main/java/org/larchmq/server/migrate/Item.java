@@ -28,6 +28,7 @@ final class Item {
     private final Set<String> notes = new LinkedHashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
     private @Nullable Verdict verdict;
+    private boolean isPartial;
 
     Item(Path file, int line, String name, Variables variables) {
         this.file = file;
@@ -172,6 +173,16 @@ final class Item {
 
     Item unsupported(String note) {
         return mark(Verdict.UNSUPPORTED, note);
+    }
+
+    /** Marks an element as unsupported although it has an effect, so that what is inside it is still judged. */
+    void partly(String note) {
+        isPartial = true;
+        unsupported(note);
+    }
+
+    boolean isPartial() {
+        return isPartial;
     }
 
     /** Marks an element that was taken, but turns out to have no effect. */

@@ -29,6 +29,7 @@ final class Listeners {
     private Optional<String> oldUrl = Optional.empty();
     private Optional<String> tlsHost = Optional.empty();
     private boolean isRemote;
+    private boolean hasPlaintext;
 
     Listeners(Plan plan, KeyStores keyStores) {
         this.plan = plan;
@@ -102,6 +103,7 @@ final class Listeners {
     private void serve(Item item, List<String> protocols, String authority, boolean isTls, boolean hasKey) {
         Matcher address = AUTHORITY.matcher(authority);
         String host = address.matches() ? address.group(1) : "localhost";
+        hasPlaintext |= !isTls;
         isRemote |= !host.matches("localhost|127\\..*|\\[::1]");
         if (hasKey && tlsHost.isEmpty()) tlsHost = Optional.of(host);
         for (String written : protocols) {
@@ -138,10 +140,28 @@ final class Listeners {
             plan.remarks()
                     .add("The old broker accepts clients from other hosts, but larchmq.yaml listens on 127.0.0.1 only."
                             + " To open it, set network.host and follow docs/operate/tls.md.");
+        checkClientCertificates();
         if (plan.settings().containsKey("network.protocols"))
             plan.remarks()
                     .add(
                             "AMQP is served on port 5672. If the old broker has that port on the same host, set amqp.port.");
+    }
+
+    /** The plaintext port on loopback cannot be closed, so a login must guard it where only certificates gave access. */
+    private void checkClientCertificates() {
+        if (hasPlaintext
+                || urls.isEmpty()
+                || !urls.stream()
+                        .allMatch(url ->
+                                url.find("?needClientAuth").filter(Item::isTrue).isPresent())) return;
+        Item required = urls.get(0)
+                .require("?needClientAuth")
+                .unsupported("LarchMQ also has a plaintext port on 127.0.0.1, where a password suffices.");
+        if (!plan.accounts().isAnonymous()) return;
+        plan.accounts().requireLogin();
+        required.unsupported(
+                "Anonymous access is therefore off. Set tls.userFromSubject, and add the certificates' users with"
+                        + " `larchmq user add --no-password`.");
     }
 
     private void limit(String parameter, String setting, Function<LongStream, String> combine) {

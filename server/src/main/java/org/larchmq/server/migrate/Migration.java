@@ -62,7 +62,7 @@ public final class Migration {
         files.putAll(keyStores.passwordFiles());
         Report report = new Report(sources, plan.product());
         files.put("report.txt", report.text(plan));
-        write(files, output);
+        write(files, output, plan);
         return new Result(List.copyOf(files.keySet()), report.summary(), report.problems());
     }
 
@@ -80,7 +80,12 @@ public final class Migration {
         plan.remarks()
                 .add(
                         "Add names=activemq to the URL of JMS clients that consume from ADDRESS::QUEUE or from a virtual topic.");
-        if (plan.accounts().isUnsecured())
+        if (plan.accounts().grantsPatterns())
+            plan.remarks()
+                    .add(
+                            "Wildcards also match an empty word, so a grant on orders.* or orders.# can be wider than it was: it covers"
+                                    + " 'orders.'. If clients use names with a leading, trailing or double dot, declare them and migrate again.");
+        if (plan.accounts().isUnsecured() && plan.accounts().isAnonymous())
             plan.remarks()
                     .add(
                             "The old broker checks no logins, so its user files were not read. Local clients may do everything,"
@@ -89,19 +94,20 @@ public final class Migration {
             plan.remarks()
                     .add(
                             "bridge.yaml expects a user 'bridge' on both brokers, with the passwords in old.pw and new.pw.");
-        if (plan.destinations(Kind.QUEUE).size() > OutputFiles.MAX_ROUTES)
+        if (OutputFiles.routedQueues(plan).size() > OutputFiles.MAX_ROUTES)
             plan.remarks()
                     .add("A bridge has at most " + OutputFiles.MAX_ROUTES
                             + " routes, so the others in bridge.yaml are comments.");
         plan.remarks()
                 .add(
-                        "Destinations that clients have created are not in the configuration. Add their routes to bridge.yaml.");
+                        "Destinations that clients have created are not in the configuration. Add their routes to bridge.yaml."
+                                + " The routes of topics, dead-letter queues and expiry queues are comments.");
         if (listeners.oldUrl().isEmpty())
             plan.remarks()
                     .add("No plaintext listener for the old JMS client was found. Correct the URL in old.properties.");
     }
 
-    private static void write(Map<String, String> files, Path output) throws IOException {
+    private static void write(Map<String, String> files, Path output, Plan plan) throws IOException {
         for (String name : files.keySet()) {
             if (Files.exists(output.resolve(name), LinkOption.NOFOLLOW_LINKS))
                 throw new ConfigException(
@@ -117,7 +123,7 @@ public final class Migration {
                     PrivateFile.write(file, entry.getValue());
                 else Files.writeString(file, entry.getValue());
             }
-            validate(output);
+            validate(output, plan);
         } catch (IOException | RuntimeException e) {
             for (Path file : created) Files.deleteIfExists(file);
             throw e;
@@ -125,10 +131,10 @@ public final class Migration {
     }
 
     /** Reads the files as the broker will. */
-    private static void validate(Path output) throws IOException {
+    private static void validate(Path output, Plan plan) throws IOException {
         Configuration.load(Optional.of(output.resolve(SETTINGS)), Map.of(), List.of())
                 .brokerSettings(output, Authenticator.anonymousOnly());
         RulesYaml.parse(Files.readString(output.resolve(USERS)));
-        BridgeConfig.read(output.resolve(BRIDGE));
+        if (!OutputFiles.routedQueues(plan).isEmpty()) BridgeConfig.read(output.resolve(BRIDGE));
     }
 }

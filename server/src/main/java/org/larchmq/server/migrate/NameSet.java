@@ -59,6 +59,10 @@ record NameSet(List<String> words, boolean isOpen) {
         return !isOpen && !words.contains(ANY);
     }
 
+    boolean hasEmptyWord() {
+        return words.contains("");
+    }
+
     /** Returns the text with which all the names begin. */
     String prefix() {
         return String.join(".", words.contains(ANY) ? words.subList(0, words.indexOf(ANY)) : words);

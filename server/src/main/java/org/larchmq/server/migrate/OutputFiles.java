@@ -1,7 +1,7 @@
 package org.larchmq.server.migrate;
 
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Formats the generated files. */
@@ -37,15 +37,28 @@ final class OutputFiles {
             for (NameSet name : plan.destinations(kind))
                 text.append("larchmq destination create \"$@\" " + Quoting.shell(kind.address(name)) + "\n");
         }
-        for (Plan.Subscription each : plan.subscriptions())
-            text.append("larchmq subscription create \"$@\" "
-                    + (each.selector().isEmpty() ? "" : "--selector=" + Quoting.shell(each.selector()) + " ") + "-- "
-                    + Quoting.shell(Kind.TOPIC.address(each.topic())) + " " + Quoting.shell(each.name()) + "\n");
+        for (Plan.Subscription each : plan.subscriptions()) {
+            text.append("larchmq subscription create \"$@\" ");
+            if (!each.selector().isEmpty()) text.append("--selector=" + Quoting.shell(each.selector()) + " ");
+            if (!each.client().isEmpty())
+                text.append("--client=" + Quoting.shell(each.client())
+                        + (each.isShared() ? " --kind=shared " : " --kind=unshared "));
+            text.append(
+                    "-- " + Quoting.shell(Kind.TOPIC.address(each.topic())) + " " + Quoting.shell(each.name()) + "\n");
+        }
         return text.toString();
     }
 
+    /** The queues that the bridge moves by default. */
+    static List<NameSet> routedQueues(Plan plan) {
+        return plan.destinations(Kind.QUEUE).stream()
+                .filter(queue -> !plan.failureQueues().contains(queue))
+                .toList();
+    }
+
     static String bridge(Plan plan) {
-        String login = plan.accounts().isUnsecured() ? "" : "  user: bridge\n  passwordFile: %s.pw\n";
+        boolean isOpen = plan.accounts().isUnsecured() && plan.accounts().isAnonymous();
+        String login = isOpen ? "" : "  user: bridge\n  passwordFile: %s.pw\n";
         StringBuilder text = new StringBuilder(
                 """
                 # Written by `larchmq migrate`; see docs/migrate/bridge.md.
@@ -57,14 +70,17 @@ final class OutputFiles {
                   url: tcp://localhost:5680
                 %sroutes:
                 """.formatted(plan.product().id(), login.replace("%s", "old"), login.replace("%s", "new")));
-        Set<NameSet> queues = plan.destinations(Kind.QUEUE);
         int routes = 0;
-        for (NameSet queue : queues.isEmpty() ? Set.of(NameSet.of(plan.product().deadLetterQueue)) : queues)
-            text.append((++routes > MAX_ROUTES ? "  # - in: " : "  - in: ") + Quoting.yaml(Kind.QUEUE.address(queue))
-                    + "\n");
-        for (NameSet topic : plan.destinations(Kind.TOPIC))
-            text.append("  # - in: " + Quoting.yaml(Kind.TOPIC.address(topic)) + "\n");
+        for (NameSet queue : routedQueues(plan)) text.append(route(Kind.QUEUE, queue, ++routes <= MAX_ROUTES));
+        for (NameSet topic : plan.destinations(Kind.TOPIC)) text.append(route(Kind.TOPIC, topic, false));
+        text.append(
+                "  # These hold dead or expired messages. Retry those on the old broker, which knows their origin.\n");
+        for (NameSet queue : plan.failureQueues()) text.append(route(Kind.QUEUE, queue, false));
         return text.toString();
+    }
+
+    private static String route(Kind kind, NameSet name, boolean isActive) {
+        return (isActive ? "  - in: " : "  # - in: ") + Quoting.yaml(kind.address(name)) + "\n";
     }
 
     static String jndi(Product product, String url) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.server.config.ConfigException;
 import org.larchmq.server.config.Configuration;
@@ -22,7 +23,8 @@ final class Plan {
     private static final String UNUSABLE =
             "The name is empty, too long or reserved, or has wildcards or options. Rename it; see docs/migrate/differences.md.";
 
-    record Subscription(NameSet topic, String name, String selector) {}
+    /** A durable subscription of a topic or pattern. The client ID and the selector can be empty. */
+    record Subscription(String topic, String client, String name, boolean isShared, String selector) {}
 
     private final Product product;
     private final Accounts accounts = new Accounts();
@@ -30,6 +32,7 @@ final class Plan {
     private final Map<String, Map<String, String>> rules = new LinkedHashMap<>();
     private final Set<NameSet> queues = new LinkedHashSet<>();
     private final Set<NameSet> topics = new LinkedHashSet<>();
+    private final Set<NameSet> failureQueues = new LinkedHashSet<>();
     private final Set<Subscription> subscriptions = new LinkedHashSet<>();
     private final Set<String> remarks = new LinkedHashSet<>();
 
@@ -57,6 +60,11 @@ final class Plan {
 
     Set<NameSet> destinations(Kind kind) {
         return kind == Kind.QUEUE ? queues : topics;
+    }
+
+    /** The queues that get dead or expired messages. */
+    Set<NameSet> failureQueues() {
+        return failureQueues;
     }
 
     Set<Subscription> subscriptions() {
@@ -87,22 +95,19 @@ final class Plan {
         return destination;
     }
 
-    void subscribe(NameSet topic, String name, String selector, Item source) {
-        if (NameSet.literal(name).isEmpty() || !isSubscription(name)) {
-            source.unsupported(UNUSABLE);
-            return;
-        }
-        subscriptions.add(new Subscription(topic, name, selector));
-        source.translated("The shared durable subscription '" + name + "', which consumers open by that name.");
-    }
-
-    private static boolean isSubscription(String name) {
+    /** Returns the subscription that a consumer of this name opens, or reports that the broker would refuse the name. */
+    static Optional<Subscription> subscriptionQueue(String name, String selector, Item source) {
         try {
-            return ActiveMqName.ofSource(name.contains("::") ? DestinationKind.TOPIC : DestinationKind.QUEUE, name)
-                    .isSubscription();
+            Names.checkName(name);
+            ActiveMqName meant =
+                    ActiveMqName.ofSource(name.contains("::") ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
+            if (meant.isSubscription())
+                return Optional.of(new Subscription(meant.destination(), "", meant.subscription(), true, selector));
+            source.unsupported(UNUSABLE);
         } catch (ProtocolException e) {
-            return false;
+            source.unsupported("It is left out: " + e.getMessage() + ".");
         }
+        return Optional.empty();
     }
 
     static Optional<NameSet> usableName(String name, Item source) {

@@ -3,6 +3,7 @@ package org.larchmq.server.migrate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.NullMarked;
@@ -49,13 +50,15 @@ final class Policy {
     }
 
     /** Names a queue after its origin. A rule cannot do that for the names behind a wildcard. */
-    void setOwnQueue(String name, String prefix, NameSet origin, String suffix, Item source) {
+    Optional<String> ownQueue(String name, String prefix, NameSet origin, String suffix, Item source) {
         String text = origin.toString();
         boolean isSuchAQueue = text.equals(values.get(name)) || (text.startsWith(prefix) && text.endsWith(suffix));
         if (!origin.isLiteral())
             source.unsupported("Only the destinations that the file names get a queue of their own; the others share '"
                     + values.get(name) + "'. Declare them, or set " + name + " for each.");
-        else if (!isSuchAQueue) setQueue(name, prefix + text + suffix, source);
+        else if (!isSuchAQueue)
+            return Plan.usableName(prefix + text + suffix, source).map(NameSet::toString);
+        return Optional.empty();
     }
 
     /** Sets the number of attempts; less than one means no limit. */

@@ -41,7 +41,7 @@ final class Report {
             if (item.verdict() == Verdict.UNSUPPORTED)
                 problems.add(Quoting.printable(place(item) + ": " + (item.isElement() ? "" : label(parent) + " ")
                         + label(item) + ": " + item.problems()));
-            addChildren(item, verdict, depth + 1);
+            addChildren(item, item.isPartial() ? Verdict.TRANSLATED : verdict, depth + 1);
         }
     }
 

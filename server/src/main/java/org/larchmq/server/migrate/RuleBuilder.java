@@ -1,8 +1,9 @@
 package org.larchmq.server.migrate;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.ActiveMqName;
 
 /**
  * Writes destination rules that give every name the settings that it had, although each broker ranks patterns differently.
@@ -41,13 +43,18 @@ final class RuleBuilder {
         for (Kind kind : Kind.values()) {
             Set<NameSet> sets = withIntersections(patterns.apply(kind), broker);
             sets.addAll(plan.destinations(kind));
+            sets.removeIf(names -> ActiveMqName.isTranslated(names.toString())); // no destination has such a name
             for (NameSet names : sets) (kind == Kind.QUEUE ? queues : topics).put(names, policy.apply(kind, names));
         }
-        for (String name : failureQueues(queues.values(), topics.values())) {
-            Map<String, String> values = queues.computeIfAbsent(
-                            NameSet.of(name), names -> policy.apply(Kind.QUEUE, names))
-                    .values();
-            if (values.keySet().removeAll(Set.of(Policy.TIME_TO_LIVE, Policy.LAST_VALUE_KEY)))
+        Deque<String> pending =
+                new ArrayDeque<>(failureQueues(Stream.concat(queues.values().stream(), topics.values().stream())));
+        while (!pending.isEmpty()) {
+            NameSet name = NameSet.of(pending.remove());
+            if (!plan.failureQueues().add(name)) continue;
+            Policy own = policy.apply(Kind.QUEUE, name);
+            queues.put(name, own);
+            pending.addAll(failureQueues(Stream.of(own)));
+            if (own.values().keySet().removeAll(Set.of(Policy.TIME_TO_LIVE, Policy.LAST_VALUE_KEY)))
                 plan.remarks()
                         .add("The queue '" + name + "' holds dead or expired messages, so it gets no time to live"
                                 + " and no last-value key, which would delete them.");
@@ -59,9 +66,8 @@ final class RuleBuilder {
         write(plan, Kind.TOPIC, topics);
     }
 
-    private static Set<String> failureQueues(Collection<Policy> queues, Collection<Policy> topics) {
-        return Stream.concat(queues.stream(), topics.stream())
-                .flatMap(policy -> Stream.of(Policy.DEAD_LETTER_QUEUE, Policy.EXPIRY_QUEUE)
+    private static Set<String> failureQueues(Stream<Policy> policies) {
+        return policies.flatMap(policy -> Stream.of(Policy.DEAD_LETTER_QUEUE, Policy.EXPIRY_QUEUE)
                         .map(name -> policy.values().getOrDefault(name, "none")))
                 .filter(name -> !name.equals("none"))
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -53,9 +53,17 @@ record Migrated(Path directory, List<String> problems, AccessRules rules, Config
     }
 
     String queueSetting(String queue, String setting) {
+        return setting(false, queue, setting);
+    }
+
+    String topicSetting(String topic, String setting) {
+        return setting(true, topic, setting);
+    }
+
+    private String setting(boolean isTopic, String name, String setting) {
         return configuration.rules().stream()
                 .filter(rule -> rule.setting().equals(setting)
-                        && DestinationPattern.parse(rule.pattern()).matches(false, queue))
+                        && DestinationPattern.parse(rule.pattern()).matches(isTopic, name))
                 .min(Comparator.comparing(rule -> DestinationPattern.parse(rule.pattern())))
                 .map(Configuration.Rule::text)
                 .or(() -> configuration.values().stream()

@@ -109,6 +109,57 @@ class MigratedSecurityTest {
                 .isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"dead-letter", "expiry"})
+    void anAutoCreatedQueueHasThePermissionsOfItsAddress(String purpose) throws IOException {
+        String more = """
+                <addresses><address name='orders.eu'><anycast/></address></addresses>
+                <address-settings><address-setting match='orders.#'><X-address>failed</X-address>
+                <auto-create-X-resources>true</auto-create-X-resources><X-queue-prefix/><X-queue-suffix>.old</X-queue-suffix>
+                </address-setting></address-settings>""".replace("X", purpose);
+        for (Permission permission : List.of(Permission.SEND, Permission.CONSUME, Permission.BROWSE)) {
+            String type = permission.toString();
+            Migrated ofOrigin = artemis("", setting("orders.#", type), more);
+            Migrated ofAddress = artemis("", setting("failed", type), more);
+            Migrated exceptQueue = artemis("", setting("#", type) + setting("failed::orders.#"), more);
+
+            assertThat(Stream.of(ofOrigin, ofAddress, exceptQueue)
+                            .map(each -> each.allows("app", permission, DestinationKind.QUEUE, "orders.eu.old")))
+                    .containsExactly(false, true, false);
+            assertThat(ofOrigin.allows("app", permission, DestinationKind.QUEUE, "orders.eu"))
+                    .isTrue();
+            assertThat(ofOrigin.problems())
+                    .anyMatch(line -> line.contains("does not get " + type) && line.contains("orders.eu.old"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders.*, orders., false",
+        "orders.#, orders., false",
+        "a.*.b, a..b, false",
+        "a.#, a..b, true",
+        "'#', orders., true"
+    })
+    void aWildcardDoesNotReachTheEmptyWordOfADeclaredName(String match, String name, boolean matches)
+            throws IOException {
+        Migrated migrated = artemis(
+                "",
+                setting(match, "send"),
+                "<addresses><address name='" + name + "'><anycast/><multicast/></address></addresses>");
+
+        assertThat(sends(migrated, name)).isEqualTo(matches);
+        assertThat(migrated.allows("app", Permission.SEND, DestinationKind.TOPIC, name))
+                .isEqualTo(matches);
+    }
+
+    @Test
+    void reportsThatWildcardsReachTheEmptyWordsOfOtherNames() throws IOException {
+        assertThat(artemis("", setting("orders.*", "send"), "").read("report.txt"))
+                .contains("empty word");
+        assertThat(artemis("", setting("#", "send"), "").read("report.txt")).doesNotContain("empty word");
+    }
+
     @Test
     void temporaryDestinationsFollowTheirNamespace() throws IOException {
         String settings = setting("#", "send") + setting("temp.#");
@@ -141,6 +192,18 @@ class MigratedSecurityTest {
 
         assertThat(migrated.configuration().anonymousAllowed()).isFalse();
         assertThat(sends(migrated, "orders")).isFalse();
+    }
+
+    @Test
+    void aBrokerThatOnlyCertificatesGuardedDoesNotBecomeAnonymous() throws IOException {
+        String xml =
+                "<broker><transportConnectors><transportConnector uri='ssl://localhost:1?needClientAuth=true'/>%s</transportConnectors></broker>";
+        Migrated guarded = Migrated.ofText(directory, xml.formatted(""));
+        Migrated open = Migrated.ofText(directory, xml.formatted("<transportConnector uri='tcp://localhost:2'/>"));
+
+        assertThat(guarded.configuration().anonymousAllowed()).isFalse();
+        assertThat(guarded.problems()).anyMatch(line -> line.contains("tls.userFromSubject"));
+        assertThat(open.configuration().anonymousAllowed()).isTrue();
     }
 
     @Test

@@ -168,10 +168,10 @@ class MigrationInputTest {
     void namesStayText(String name) throws IOException {
         Migrated migrated = Migrated.ofText(directory, """
                 <core><addresses><address name='NAME'><anycast/></address></addresses><address-settings>
-                <address-setting match='NAME'><expiry-address>NAME</expiry-address></address-setting></address-settings></core>
+                <address-setting match='NAME'><expiry-address>NAME0</expiry-address></address-setting></address-settings></core>
                 """.replace("NAME", name));
 
-        assertThat(migrated.queueSetting(name, Policy.EXPIRY_QUEUE)).isEqualTo(name);
+        assertThat(migrated.queueSetting(name, Policy.EXPIRY_QUEUE)).isEqualTo(name + "0");
         assertThat(BridgeConfig.read(migrated.directory().resolve("bridge.yaml"))
                         .routes()
                         .get(0)

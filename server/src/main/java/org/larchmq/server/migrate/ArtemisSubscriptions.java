@@ -1,0 +1,92 @@
+package org.larchmq.server.migrate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.selector.SelectorSyntaxException;
+import org.larchmq.broker.selector.Selectors;
+
+/**
+ * Translates multicast queues. In Artemis, a JMS subscriber and a consumer of ADDRESS::QUEUE can share one queue, whereas here they
+ * have separate subscriptions. Only the likelier one is created, because the other would grow unread.
+ */
+@NullMarked
+final class ArtemisSubscriptions {
+    private static final Pattern CORE_IDENTIFIER = Pattern.compile("\\b(AMQ[A-Z]|__?AMQ_)");
+
+    private ArtemisSubscriptions() {}
+
+    static void translate(NameSet topic, Item queue, Plan plan) {
+        String filter = queue.take("filter", "@string").stream()
+                .map(Item::value)
+                .findFirst()
+                .orElse("");
+        if (!isSelector(filter)) {
+            queue.unsupported(
+                    "Its filter is not a standard selector, so it is not created. Rewrite the filter, for example with JMSPriority in place of AMQPriority.");
+            return;
+        }
+        String name = queue.require("@name").translated().value();
+        Plan.subscriptionQueue(topic + "::" + name, filter, queue)
+                .ifPresent(qualified -> plan.subscriptions().add(choose(qualified, name, queue)));
+    }
+
+    private static Plan.Subscription choose(Plan.Subscription qualified, String name, Item queue) {
+        List<String> parts = split(name);
+        boolean hasJmsForm = parts.size() <= 2 && !parts.contains("");
+        if (!hasJmsForm || parts.get(0).equals(name) || name.equals(qualified.topic())) {
+            queue.partly("Only consumers of '%s' get its messages, so change those that open '%s'."
+                    .formatted(qualified.name(), name));
+            queue.partly(
+                    "If they are JMS durable subscribers, put their subscription's name into destinations.sh instead.");
+            return qualified;
+        }
+        String client = parts.size() == 2 ? parts.get(0) : "";
+        String subscription = parts.get(parts.size() - 1);
+        Optional<Item> consumers = queue.find("@max-consumers");
+        boolean isShared =
+                client.isEmpty() || consumers.filter(max -> max.number() != 1).isPresent();
+        if (!isShared) consumers.ifPresent(Item::translated);
+        queue.partly("Only consumers of the %s durable subscription '%s' with %s get its messages."
+                .formatted(
+                        isShared ? "shared" : "unshared",
+                        subscription,
+                        client.isEmpty() ? "no client ID" : "the client ID '" + client + "'"));
+        if (!qualified.selector().isEmpty())
+            queue.partly(
+                    "They must give the filter as their selector, or they replace the subscription and lose its messages.");
+        queue.partly("If they open it as a queue, use the name '" + qualified.name()
+                + "' for them and in destinations.sh, without --client and --kind.");
+        return new Plan.Subscription(qualified.topic(), client, subscription, isShared, qualified.selector());
+    }
+
+    /** Artemis joins a client ID and a subscription's name with a dot, and escapes their own dots with a backslash. */
+    private static List<String> split(String name) {
+        List<String> parts = new ArrayList<>();
+        StringBuilder part = new StringBuilder();
+        boolean isEscaped = false;
+        for (char c : name.toCharArray()) {
+            if (isEscaped || (c != '.' && c != '\\')) {
+                part.append(c);
+            } else if (c == '.') {
+                parts.add(part.toString());
+                part.setLength(0);
+            }
+            isEscaped = !isEscaped && c == '\\';
+        }
+        parts.add(part.toString());
+        return parts;
+    }
+
+    private static boolean isSelector(String filter) {
+        if (filter.isEmpty()) return true;
+        try {
+            new Selectors().parse(filter);
+            return !CORE_IDENTIFIER.matcher(filter.replaceAll("'[^']*'", "")).find();
+        } catch (SelectorSyntaxException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package org.larchmq.server.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.DestinationKind;
+
+class ClassicPoliciesTest {
+    private static final String CONSUMER = queue("Consumer.A.VirtualTopic.o");
+
+    @TempDir
+    Path directory;
+
+    private Migrated migrate(String xml) throws IOException {
+        return Migrated.ofText(directory, "<broker schedulePeriodForDestinationPurge='1'>" + xml + "</broker>");
+    }
+
+    private static String queue(String name) {
+        return "<destinations><queue physicalName='" + name + "'/></destinations>";
+    }
+
+    private static String policy(String attributes) {
+        return """
+                <destinationPolicy><policyMap><policyEntries><policyEntry %s><deadLetterStrategy><sharedDeadLetterStrategy>
+                <deadLetterQueue><queue physicalName='DEAD'/></deadLetterQueue>
+                </sharedDeadLetterStrategy></deadLetterStrategy></policyEntry></policyEntries></policyMap></destinationPolicy>
+                """.formatted(attributes);
+    }
+
+    private static String plugin(String queue, int redeliveries) {
+        return """
+                <plugins><redeliveryPlugin><redeliveryPolicyMap><redeliveryPolicyMap><redeliveryPolicyEntries>
+                <redeliveryPolicy queue='%s' maximumRedeliveries='%d' initialRedeliveryDelay='5000' redeliveryDelay='9000'/>
+                </redeliveryPolicyEntries></redeliveryPolicyMap></redeliveryPolicyMap></redeliveryPlugin></plugins>
+                """.formatted(queue, redeliveries);
+    }
+
+    @ParameterizedTest
+    @CsvSource({">", "Consumer.>", "Consumer.*.VirtualTopic.>", "Consumer.*.VirtualTopic.o", "*.*.*.o"})
+    void aVirtualTopicGetsThePoliciesOfItsConsumerQueues(String pattern) throws IOException {
+        Migrated migrated = migrate(policy("queue='" + pattern + "'") + plugin(pattern, 2));
+
+        assertThat(migrated.topicSetting("VirtualTopic.o", Policy.DEAD_LETTER_QUEUE))
+                .isEqualTo("DEAD");
+        assertThat(migrated.topicSetting("VirtualTopic.o", Policy.MAX_DELIVERIES))
+                .isEqualTo("18");
+        assertThat(migrated.topicSetting("news.o", Policy.DEAD_LETTER_QUEUE)).isEqualTo("ActiveMQ.DLQ");
+        assertThat(migrated.problems()).isEmpty();
+        assertThat(migrated.read("larchmq.yaml")).doesNotContain(".VirtualTopic");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "queue='Consumer.A.VirtualTopic.o', policyEntry",
+        "queue='Consumer.A.>', policyEntry",
+        "queue='*.A.>', policyEntry",
+        "queue='>' allConsumersExclusiveByDefault='true', @allConsumersExclusiveByDefault",
+        "queue='>' gcInactiveDestinations='true', @gcInactiveDestinations",
+        "topic='VirtualTopic.>', deadLetterStrategy"
+    })
+    void reportsWhatASubscriptionCannotHave(String attributes, String item) throws IOException {
+        assertThat(migrate(policy(attributes) + CONSUMER).problems())
+                .singleElement()
+                .asString()
+                .contains(item, "virtual topic");
+    }
+
+    @Test
+    void anEntryWithoutEffectSetsNothing() throws IOException {
+        assertThat(migrate(policy("queue='Consumer.A.VirtualTopic.>' allConsumersExclusiveByDefault='true'"))
+                        .read("report.txt"))
+                .doesNotContain("Sets ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 7", "2, 18", "8, 30", "50, 72", "-1, 65535"})
+    void thePluginAddsToTheAttemptsOfTheClient(int redeliveries, String attempts) throws IOException {
+        assertThat(migrate(plugin("r", redeliveries)).queueSetting("r", Policy.MAX_DELIVERIES))
+                .isEqualTo(attempts);
+    }
+
+    @Test
+    void theDelaysOfThePluginSeparateThoseOfTheClient() throws IOException {
+        assertThat(migrate(plugin("r", 2)).queueSetting("r", Policy.DELAYS))
+                .isEqualTo("1s, ".repeat(6) + "5s, " + "1s, ".repeat(5) + "9s, 1s");
+    }
+
+    @Test
+    void aWildcardConsumerQueueSubscribesToWhatItsConsumersWill() throws IOException {
+        String name = "Consumer.W.VirtualTopic.o.>";
+        Migrated migrated = migrate(queue(name));
+
+        assertThat(migrated.problems()).isEmpty();
+        assertThat(migrated.read("destinations.sh"))
+                .contains("'topic://"
+                        + ActiveMqName.ofSource(DestinationKind.QUEUE, name).destination() + "' '" + name)
+                .doesNotContain("destination create");
+    }
+
+    @Test
+    void aConsumerQueueWithAnotherPrefixIsReported() throws IOException {
+        assertThat(migrate(queue("Reader.A.events") + """
+                <destinationInterceptors><virtualDestinationInterceptor><virtualDestinations><virtualTopic prefix='Reader.*.'/>
+                </virtualDestinations></virtualDestinationInterceptor></destinationInterceptors>""").problems())
+                .anyMatch(line -> line.contains("Reader.A.events"));
+    }
+}
