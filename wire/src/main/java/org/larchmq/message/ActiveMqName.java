@@ -48,7 +48,7 @@ public record ActiveMqName(DestinationKind kind, String destination, String subs
                             + " (in AMQP, a dynamic terminus), and pass it as the reply-to address"),
             new Syntax(
                     "^(activemq\\.(management|notifications)|ActiveMQ\\.Agent)$|^ActiveMQ\\.(Advisory|Statistics|Scheduler)\\.",
-                    "is a management node; use the HTTP API"),
+                    "is for managing or monitoring ActiveMQ; use the HTTP API"),
             new Syntax(
                     "^VirtualTopic\\.Mirror\\.",
                     "is the mirror of a queue; set retention.time on that queue, and browse its retained messages"),
@@ -69,7 +69,30 @@ public record ActiveMqName(DestinationKind kind, String destination, String subs
                     "is neither ADDRESS::QUEUE nor a queue Consumer.NAME.VirtualTopic.TOPIC with one word as"
                             + " NAME; write TOPIC::NAME for a subscription");
         refuseIf(name, problemOf(meant.destination, meant.kind.isTopic()));
-        return meant;
+        return new ActiveMqName(meant.kind, patternOf(meant.destination), meant.subscription);
+    }
+
+    /** Classic's {@code prices.>} also matches {@code prices}, like {@code prices.#} here. Other names stay as they are. */
+    public static String patternOf(String topic) {
+        return topic.endsWith("." + Wildcards.ONE_OR_MORE)
+                ? topic.substring(0, topic.length() - 1) + Wildcards.ZERO_OR_MORE
+                : topic;
+    }
+
+    public static String qualify(String topic, String queue) {
+        return topic + SEPARATOR + queue;
+    }
+
+    /** The inverse of {@link #qualify}; null unless the name is a fully qualified one of this topic. */
+    public static @Nullable String queueOf(String topic, String name) {
+        return name.startsWith(topic) && name.startsWith(SEPARATOR, topic.length())
+                ? name.substring(topic.length() + SEPARATOR.length())
+                : null;
+    }
+
+    /** Whether this is the name of a consumer queue of a virtual topic. */
+    public static boolean isVirtualQueue(String name) {
+        return VIRTUAL.matcher(name).matches();
     }
 
     /** Like {@link #ofSource}, for the name that a message is sent to. */

@@ -12,7 +12,7 @@ class ActiveMqNameTest {
     @ParameterizedTest
     @CsvSource({
         "QUEUE, Consumer.A.VirtualTopic.x.y, VirtualTopic.x.y",
-        "QUEUE, Consumer.A.VirtualTopic.>, VirtualTopic.>",
+        "QUEUE, Consumer.A.VirtualTopic.>, VirtualTopic.#",
         "QUEUE, a::b, a",
         "TOPIC, a::a, a",
         "TOPIC, a.#::b, a.#",

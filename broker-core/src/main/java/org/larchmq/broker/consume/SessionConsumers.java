@@ -87,16 +87,12 @@ public final class SessionConsumers {
         try {
             int id = asked.consumerId();
             checkNew(id);
-            ConsumerRequest request = asked;
             String text = asked.source().selector();
             Selector selector = selectorTexts.parse(text, room.dispatcher.selectors());
+            ConsumerRequest request = asked.withSource(room.topology
+                    .subscriptionQueues()
+                    .sourceFor(client, destinations.guard(), asked.source(), asked.terms()));
             if (asked.terms().asQueue()) {
-                request = asked.withSource(room.topology
-                        .subscriptionQueues()
-                        .sourceFor(
-                                destinations.guard(),
-                                asked.source(),
-                                asked.terms().name()));
                 text = SubscriptionQueues.selectorOfConsumer(
                         text, request.source().selector());
                 selector = selectorTexts.parse(text, room.dispatcher.selectors());

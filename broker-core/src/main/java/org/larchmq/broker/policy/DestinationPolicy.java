@@ -443,9 +443,12 @@ public final class DestinationPolicy {
 
     /** Whether a destination is a queue for dead letters or expired messages, of any other. */
     public boolean isDeadLetterQueue(Destination destination) {
+        return !destination.isTopic() && isDeadLetterQueue(destination.name());
+    }
+
+    /** Like {@link #isDeadLetterQueue(Destination)}, for a queue that need not exist. */
+    public boolean isDeadLetterQueue(String name) {
         catchUp();
-        if (destination.isTopic()) return false;
-        String name = destination.name();
         return configuredDeadLetterQueues.contains(name)
                 || runTimeRules.isDeadLetterQueue(name)
                 || former != null && former.expiryQueues.contains(name);

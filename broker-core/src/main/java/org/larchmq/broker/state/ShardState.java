@@ -346,6 +346,11 @@ public final class ShardState implements StateMachine {
         return directory.subscriptions().durableCount();
     }
 
+    /** The durable subscriptions that are named TOPIC::NAME. */
+    public Collection<Subscription> qualifiedSubscriptions() {
+        return directory.subscriptions().qualified();
+    }
+
     /** The id of the next destination or durable subscription. None is used twice: LIMIT_REACHED after two billion. */
     public int nextId() {
         int next = topology.nextId();

@@ -8,6 +8,7 @@ import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionCreated;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionDeleted;
+import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
@@ -73,8 +74,10 @@ final class Topology implements StatePart {
                     .find(true, created.terms().clientId(), created.terms().name()));
             Destination topic = directory.find(created.topicId());
             if (topic == null || !topic.isTopic()) return; // deleted, or a stand-in
-            add(Subscription.ofTopic(
-                    created.subscriptionId(), topic, SubscriptionTerms.durable(created.terms()), physicalOffset));
+            SubscriptionTerms terms = SubscriptionTerms.durable(created.terms());
+            Subscription added = add(Subscription.ofTopic(created.subscriptionId(), topic, terms, physicalOffset));
+            // ActiveMQ Classic routes a delayed message when it is due
+            if (terms.owner().isEmpty() && ActiveMqName.isVirtualQueue(terms.name())) added.acceptEarlierDelayed();
             directory.markChanged(topic);
         } else if (entry instanceof SubscriptionDeleted deleted) {
             end(directory.subscriptions().find(deleted.subscriptionId()));

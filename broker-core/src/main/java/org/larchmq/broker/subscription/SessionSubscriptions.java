@@ -49,8 +49,7 @@ public final class SessionSubscriptions {
                 answerWhenDone(requestId, coordinator.checkSharedName(name), () -> {});
                 return;
             }
-            ConsumerRequest.Source source =
-                    terms.asQueue() ? topology.subscriptionQueues().sourceFor(guard, asked, terms.name()) : asked;
+            ConsumerRequest.Source source = topology.subscriptionQueues().sourceFor(client, guard, asked, terms);
             topology.subscriptions().checkDefinition(client, source, terms);
             SubscriptionDefinition wanted = SubscriptionDefinition.of(client, source, terms);
             authorizer.checkUse(wanted);

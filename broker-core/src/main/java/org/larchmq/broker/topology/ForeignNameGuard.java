@@ -1,12 +1,10 @@
 package org.larchmq.broker.topology;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationPattern;
-import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
@@ -31,20 +29,17 @@ final class ForeignNameGuard {
         this.state = state;
         for (DestinationPattern rule : settings.rules().values().keySet())
             if (settings.names() == NameSyntax.ACTIVEMQ && ActiveMqName.isTranslated(rule.name()))
-                warn(rule.toString(), "in destinations.rules applies to no subscription; write the rule for the topic");
+                report(
+                        rule.toString(),
+                        "in destinations.rules applies to no subscription; write the rule for the topic");
     }
 
     /** Checks a destination that is about to be created on first use. */
     void checkNew(DestinationKind kind, String name) {
         String problem = ActiveMqName.problemOf(name, false);
         if (settings.names() == NameSyntax.ACTIVEMQ) ActiveMqName.refuseIf(name, problem);
-        else if (problem != null) warn(name, problem);
+        else if (problem != null) report(name, problem);
         if (kind.isTopic()) return;
-        if (name.equals(ActiveMqName.DEAD_LETTER_QUEUE)
-                && !name.equals(settings.ofAll().get(DestinationSettings.DEAD_LETTER_QUEUE)))
-            warn(
-                    name,
-                    "gets dead letters only where redelivery.deadLetterQueue names it; set that, or consume from DLQ");
         Destination topic = state.find(true, name);
         if (topic == null) return;
         for (Subscription each : topic.subscriptions())
@@ -52,18 +47,19 @@ final class ForeignNameGuard {
                 warnOfQueue(name, each.terms().name());
     }
 
-    void subscriptionOpened(String topic, String subscription) {
-        for (String queue : List.of(topic, subscription))
-            if (state.find(false, queue) != null) warnOfQueue(queue, subscription);
+    boolean isActiveMq() {
+        return settings.names() == NameSyntax.ACTIVEMQ;
     }
 
-    private void warnOfQueue(String queue, String subscription) {
-        warn(
+    void warnOfQueue(String queue, String subscription) {
+        report(
                 "queue://" + queue,
-                "does not feed the subscription '" + subscription + "'; send to its topic, or consume from this queue");
+                "and the subscription '" + subscription
+                        + "' do not share messages; consume from the queue for what is sent or dead-lettered to it, and from '"
+                        + subscription + "' for what is sent to the topic");
     }
 
-    private void warn(String name, String problem) {
+    void report(String name, String problem) {
         if (warned.size() >= MAX_WARNINGS || !warned.add(name)) return;
         LOG.warn(
                 "LMQ237 A name does not have the meaning that it has in ActiveMQ: '{}' {}{}",

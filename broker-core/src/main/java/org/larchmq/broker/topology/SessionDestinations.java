@@ -22,6 +22,7 @@ import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
@@ -171,7 +172,10 @@ public final class SessionDestinations {
             return state.find(true, name);
         }
         boolean mayCreate = topology.destinations().createsOnFirstUse() && guard.allows(Permission.CREATE, kind, name);
-        if (!mayCreate && routes.follows()) topology.missingPartitions().lookUp(kind, name);
+        String problem = kind.isTopic() ? null : topology.namesakes().problemOfNewQueue(guard, use, name);
+        if ((!mayCreate || problem != null) && routes.follows())
+            topology.missingPartitions().lookUp(kind, name);
+        ActiveMqName.refuseIf(name, problem);
         checkMayCreate(kind, name);
         Destination created = topology.destinations().open(kind, name);
         guard.created(created);

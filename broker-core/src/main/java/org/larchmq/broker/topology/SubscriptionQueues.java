@@ -6,10 +6,11 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
-import org.larchmq.broker.ownership.SubscriptionName;
+import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.session.ConsumerRequest.Source;
-import org.larchmq.broker.state.ShardState;
-import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.session.ConsumerRequest.Terms;
+import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
@@ -22,57 +23,106 @@ import org.larchmq.message.Wildcards;
  */
 @NullMarked
 public final class SubscriptionQueues {
-    private final ShardState state;
     private final Ownership ownership;
+    private final Namesakes namesakes;
     private final Destinations destinations;
 
-    SubscriptionQueues(ShardState state, Ownership ownership, Destinations destinations) {
-        this.state = state;
+    SubscriptionQueues(Ownership ownership, Namesakes namesakes, Destinations destinations) {
         this.ownership = ownership;
+        this.namesakes = namesakes;
         this.destinations = destinations;
     }
 
     /**
-     * Returns the source that joins the subscription as it is, or creates it without a selector.
+     * Returns the source with which a consumer opens its subscription. That of a subscription queue joins it as it is, or creates it
+     * without a selector.
      *
-     * @throws ProtocolException if the consumer can do neither
+     * @throws ProtocolException if the consumer can do neither, or has probably meant an existing subscription
      */
-    public Source sourceFor(SessionGuard guard, Source asked, String name) {
-        if (asked.kind() != DestinationKind.TOPIC)
+    public Source sourceFor(Client client, SessionGuard guard, Source asked, Terms terms) {
+        if (terms.asQueue() && asked.kind() != DestinationKind.TOPIC)
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION, "only a permanent topic has subscription queues");
+        if (asked.kind() != DestinationKind.TOPIC || !terms.durable() || terms.groupStart() != GroupStart.NONE)
+            return asked;
+        TopicSubscriptions.checkRequest(client, asked.kind(), terms);
+        SubscriptionDefinition wanted = SubscriptionDefinition.of(client, asked, terms);
+        SubscriptionDefinition existing = namesakes.find(wanted.name());
+        if (existing == null)
+            namesakes.problemOfNewSubscription(asked.name(), wanted.name()).ifPresent(problem -> {
+                requireConsume(guard, asked.name());
+                ActiveMqName.refuseIf(
+                        terms.name(),
+                        problem + ", or "
+                                + (terms.asQueue()
+                                        ? creation(asked.name(), terms.name())
+                                        : "run: " + wanted.createCommand()));
+            });
+        Source source = existing == null ? asked : keepPattern(guard, asked, existing);
+        return terms.asQueue() ? sourceOfQueue(guard, source, terms.name(), existing) : source;
+    }
+
+    /** Turning ActiveMQ's names on or off changes the last wildcard, and a changed topic would delete the backlog. */
+    private Source keepPattern(SessionGuard guard, Source asked, SubscriptionDefinition existing) {
+        String kept = existing.topic();
+        if (kept.equals(asked.name()) || !ActiveMqName.patternOf(kept).equals(ActiveMqName.patternOf(asked.name())))
+            return asked;
+        requireConsume(guard, kept);
+        String problem = "is subscribed to '" + kept + "', not '" + asked.name()
+                + "' (names=activemq reads a final '>' as '#'); to change that, consume its backlog as before, and run: "
+                + existing.deleteCommand();
+        // the client has chosen the shards by the pattern that it asked for
+        boolean hasSameShards = !ownership.isSharded()
+                || ownership
+                        .routes()
+                        .readers(asked.kind(), kept)
+                        .equals(ownership.routes().readers(asked.kind(), asked.name()));
+        if (!destinations.names().isActiveMq() || !hasSameShards)
+            throw new ProtocolException(
+                    ErrorCode.SUBSCRIPTION_CONFLICT, "the durable " + existing.name() + " " + problem);
+        destinations.names().report(existing.terms().name(), problem);
+        return new Source(asked.kind(), kept, asked.selector(), existing.isPattern());
+    }
+
+    private Source sourceOfQueue(
+            SessionGuard guard, Source asked, String name, @Nullable SubscriptionDefinition existing) {
         String topic = Names.checkName(asked.name());
-        // first, so that the other refusals reveal nothing
-        if (Wildcards.isPattern(topic)) guard.requirePattern(Permission.CONSUME, topic);
-        else guard.require(Permission.CONSUME, DestinationKind.TOPIC, topic);
+        requireConsume(guard, topic);
         destinations.requireSubscriptionQueues();
-        SubscriptionDefinition existing = find(new SubscriptionName("", name));
-        if (existing == null) checkCreatable(topic, name);
+        if (existing == null) checkCreatable(guard, asked, name);
         else checkJoinable(existing, topic);
-        destinations.names().subscriptionOpened(topic, name);
+        namesakes.subscriptionQueueOpened(topic, name);
         return new Source(
                 asked.kind(), topic, existing == null ? "" : existing.terms().selector(), asked.allowsWildcards());
     }
 
-    private @Nullable SubscriptionDefinition find(SubscriptionName name) {
-        SubscriptionDefinition defined = ownership.definition(name);
-        if (defined != null) return defined.state() == SubscriptionDefinition.State.DELETING ? null : defined;
-        Subscription local = name.findIn(state);
-        return local == null ? null : SubscriptionDefinition.of(local);
+    /** Comes before every other refusal, so that those reveal nothing. */
+    private static void requireConsume(SessionGuard guard, String topic) {
+        if (Wildcards.isPattern(topic)) guard.requirePattern(Permission.CONSUME, topic);
+        else guard.require(Permission.CONSUME, DestinationKind.TOPIC, topic);
     }
 
-    private void checkCreatable(String topic, String name) {
-        String create = "run: larchmq subscription create '" + topic + "' '" + name + "'";
-        if (state.find(false, topic) != null && state.find(true, topic) == null)
-            throw new ProtocolException(
-                    ErrorCode.INVALID_DESTINATION,
-                    "'" + name + "' would subscribe to a new topic, but '" + topic
-                            + "' is a queue; consume from that queue, or " + create);
+    private static String creation(String topic, String name) {
+        return "run: larchmq subscription create '" + topic + "' '" + name + "'";
+    }
+
+    private void checkCreatable(SessionGuard guard, Source asked, String name) {
+        String create = creation(asked.name(), name);
+        namesakes
+                .problemOfNewSubscriptionQueue(guard, asked.name(), name)
+                .ifPresent(problem -> ActiveMqName.refuseIf(name, problem + ", or " + create));
         if (!destinations.createsOnFirstUse())
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
                     "the subscription '" + name + "' does not exist, and destinations.createOnFirstUse is off; "
                             + create);
+        if (!asked.selector().isBlank() && !ActiveMqName.isVirtualQueue(name))
+            destinations
+                    .names()
+                    .report(
+                            name,
+                            "also keeps the messages that its first consumer does not select; if no consumer wants them, delete it and "
+                                    + create + " --selector SELECTOR");
     }
 
     private static void checkJoinable(SubscriptionDefinition existing, String topic) {

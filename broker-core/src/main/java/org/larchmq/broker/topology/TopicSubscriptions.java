@@ -68,6 +68,10 @@ public final class TopicSubscriptions {
         this.resumable = new ResumableSubscriptions(state, journal, dispatcher);
     }
 
+    DestinationPolicy policy() {
+        return policy;
+    }
+
     public ResumableSubscriptions resumable() {
         return resumable;
     }

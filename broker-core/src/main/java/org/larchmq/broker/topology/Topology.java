@@ -28,6 +28,7 @@ public final class Topology {
     private final MissingPartitions missingPartitions;
     private final DestinationLookup lookup;
     private final QueueReporter queueReporter;
+    private final Namesakes namesakes;
 
     public Topology(
             BrokerSettings settings,
@@ -54,6 +55,7 @@ public final class Topology {
         this.patterns = patterns;
         this.dispatcher = dispatcher;
         this.state = state;
+        this.namesakes = new Namesakes(state, ownership, subscriptions.policy(), destinations.names());
     }
 
     /** What a new session opens. */
@@ -74,7 +76,11 @@ public final class Topology {
     }
 
     public SubscriptionQueues subscriptionQueues() {
-        return new SubscriptionQueues(state, ownership, destinations);
+        return new SubscriptionQueues(ownership, namesakes, destinations);
+    }
+
+    Namesakes namesakes() {
+        return namesakes;
     }
 
     public Ownership ownership() {

@@ -31,6 +31,8 @@ import org.larchmq.protocol.session.EdgeSession;
 final class AddressResolver {
     private static final int MAX_REMEMBERED = 1024;
     private static final int MAX_QUOTED_CHARS = 100;
+    private static final String NEEDS_LEVEL_3 =
+            " needs feature level 3; upgrade all brokers, then run 'larchmq cluster upgrade'";
     private static final long REPLY_TO_MILLIS = 10_000;
 
     /** Like other requests, a lookup waits about 15 s for a shard's election. */
@@ -83,6 +85,17 @@ final class AddressResolver {
         return connection.endpoint().names() == NameSyntax.ACTIVEMQ && ActiveMqName.isTranslated(node.name());
     }
 
+    /** Applies {@code destinations.names} to the wildcards of a source. */
+    Address patternOf(Address source) {
+        if (connection.endpoint().names() != NameSyntax.ACTIVEMQ || source.kind() != DestinationKind.TOPIC)
+            return source;
+        Address meant = Address.topic(ActiveMqName.patternOf(source.name()));
+        // a shard of release 0.3 would replace a durable subscription of the untranslated pattern
+        if (!meant.equals(source) && !session.supportsPositions())
+            throw new ProtocolException(ErrorCode.UNSUPPORTED, "ActiveMQ's wildcard '>'" + NEEDS_LEVEL_3);
+        return meant;
+    }
+
     private void translate(NodeName node, Use use, Consumer<Address> resolved, Consumer<Answer.Refused> refused) {
         DestinationKind kind = requireNonNullElse(node.kind(), DestinationKind.QUEUE);
         ActiveMqName meant;
@@ -96,10 +109,8 @@ final class AddressResolver {
         }
         if (meant.isSubscription() && !session.supportsPositions()) {
             // some shard is below level 3, and release 0.3 would end the proxied session without a remedy
-            refused.accept(
-                    new Answer.Refused(
-                            ErrorCode.UNSUPPORTED,
-                            "a virtual-topic or fully qualified queue name needs feature level 3; upgrade all brokers, then run 'larchmq cluster upgrade'"));
+            refused.accept(new Answer.Refused(
+                    ErrorCode.UNSUPPORTED, "a virtual-topic or fully qualified queue name" + NEEDS_LEVEL_3));
             return;
         }
         if (node.kind() != null || meant.isSubscription())

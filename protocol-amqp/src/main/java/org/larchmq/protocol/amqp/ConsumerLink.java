@@ -112,7 +112,10 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                 address -> translateAndOpen(
                         context.addresses().translates(node)
                                 ? SourceRequest.ofActiveMq(source, node, address)
-                                : SourceRequest.of(remote.getName(), source, address)));
+                                : SourceRequest.of(
+                                        remote.getName(),
+                                        source,
+                                        context.addresses().patternOf(address))));
     }
 
     /** A standby consumer would silently get its share of the messages. */

@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.session;
 
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.receive.ConsumerCreation;
 import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.ArtemisSelectors;
 import org.larchmq.message.NameSyntax;
@@ -71,6 +73,20 @@ final class DestinationNames {
                             + " unshared one; use createConsumer");
         return new ConsumerRequest(
                 destinationOf(meant), asked.selector(), false, ConsumerRequest.Kind.AS_QUEUE, meant.subscription());
+    }
+
+    /** An older broker would replace a durable subscription whose last wildcard is translated, and delete its backlog. */
+    static void checkBrokers(ConnectionCore connection, ConsumerRequest asked, ConsumerRequest resolved)
+            throws JMSException {
+        LarchDestination from = resolved.from();
+        if (!asked.isDurable() || asked.from().equals(from)) return;
+        List<String> readers = connection.shards().routes().readers(from.kind(), from.name());
+        for (ShardConnection shard : connection.shards().reachable(readers))
+            shard.link()
+                    .usable()
+                    .require(
+                            ConsumerCreation.AS_QUEUE_VERSION,
+                            "subscribing to '" + asked.from().name() + "' with names=activemq");
     }
 
     /** Only warns, because a translated selector would replace an existing durable subscription. */

@@ -36,10 +36,9 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
     /** Makes the consumer at the broker. */
     static LarchConsumer open(SessionCore session, ConsumerRequest request) throws JMSException {
         session.connection().checkMayConsume(request.from());
-        LarchConsumer made = new LarchConsumer(
-                session,
-                ConsumerAttachments.open(session, session.connection().names().resolve(request)),
-                request);
+        ConsumerRequest resolved = session.connection().names().resolve(request);
+        DestinationNames.checkBrokers(session.connection(), request, resolved);
+        LarchConsumer made = new LarchConsumer(session, ConsumerAttachments.open(session, resolved), request);
         session.consumers().add(made);
         if (session.isClosed()) made.markClosed();
         return made;
