@@ -13,6 +13,7 @@ import jakarta.jms.JMSProducer;
 import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.Queue;
 import jakarta.jms.Topic;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -150,7 +151,11 @@ class ActiveMqNamesTest {
         failing.rollback();
         awaitBacklog("DLQ", 1);
 
-        run("message redrive DLQ --yes");
+        String selector = "JMS_LARCH_DEAD_LETTER_SUBSCRIPTION = '" + A + "'";
+        assertThat(broker.larchmq("message", "redrive", "DLQ", "--origin", A, "--yes")
+                        .err())
+                .contains(selector);
+        run("message redrive DLQ --yes --selector " + selector.replace(" ", ""));
         assertThat(take(consumer, 1)).containsExactly(0);
         awaitBacklog(B, 1);
     }
@@ -188,7 +193,7 @@ class ActiveMqNamesTest {
         publish(0, 1);
         run("permission revoke loopback all #");
         run("role add app");
-        run("permission grant app all Consumer.>");
+        assertThat(run("permission grant app all Consumer.>")).contains("covers no subscription queue");
         var admin = broker.addUser("ann", "app");
         JMSContext ann = open(factory(protocol).createContext("ann", broker.password));
         assertThatThrownBy(() -> consumer(ann, A, null))
@@ -221,6 +226,22 @@ class ActiveMqNamesTest {
         run("destination delete " + A + " --yes");
         assertThat(broker.items("subscription list")).isEmpty();
         awaitBacklog("queue://" + A, 1);
+    }
+
+    @Test
+    void exportTakesBareNames(@TempDir Path output) throws Exception {
+        start(SETTINGS);
+        for (String name : List.of(A, B, "a", "queue://" + B)) run("destination create " + name);
+        publish(0, 1);
+        broker.call("message send", "destination", "a", "text", "1");
+
+        Path file = output.resolve("export.jsonl");
+        run("export " + B + " a::a --file " + file);
+        assertThat(Files.readAllLines(file))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("topic://" + TOPIC, B),
+                        line -> assertThat(line).contains("queue://a"));
+        assertThat(broker.larchmq("export", B, "--complete").err()).contains("name its topic");
     }
 
     @Test
@@ -285,12 +306,18 @@ class ActiveMqNamesTest {
     @Test
     void subscriptionQueuesSpanShards() throws Exception {
         startTwoShards();
+        assertThat(run("placement set Consumer.> --shards b --dry-run")).contains("covers no subscription queue");
         run("placement set " + TOPIC + " --shards main,b --by key");
         run("subscription create " + TOPIC + " " + B + " --selector n>=10");
         try (JMSContext jms = factory("native").createContext();
                 JMSContext amqp = factory("amqp").createContext()) {
             consumer(jms, A, "n < 0").close();
             consumer(amqp, B + "2", "n < 0").close();
+            for (JMSContext each : List.of(jms, amqp)) {
+                assertThatThrownBy(() -> consumer(each, "b", null)).hasMessageContaining("consume from '" + B);
+                assertThatThrownBy(() -> each.createSharedDurableConsumer(each.createTopic(TOPIC), "b"))
+                        .hasMessageContaining("consume from '" + B);
+            }
             publish(0, 30, DeliveryMode.PERSISTENT, 30);
             assertThat(take(consumer(amqp, B, "n < 20"), 10)).containsExactlyInAnyOrderElementsOf(range(10, 20));
             assertThat(take(consumer(jms, B, null), 10)).containsExactlyInAnyOrderElementsOf(range(20, 30));

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +21,7 @@ import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
 import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.transfer.ExportSource;
 import org.larchmq.server.transfer.Exporter;
 import org.larchmq.server.transfer.MoveGuard;
 import org.larchmq.store.io.NioDisk;
@@ -158,11 +161,24 @@ final class ExportCommand implements Callable<Integer> {
             skipped++;
             spec.commandLine().getErr().println(Tables.printable(warning));
         });
+        Set<ExportSource> sources = new LinkedHashSet<>();
+        for (String text : destinations) sources.add(ExportSource.of(client, text));
+        boolean hasSubscriptionQueue = sources.stream().anyMatch(ExportSource::isSubscription);
+        if (hasSubscriptionQueue && (namesOneSource() || definitions || complete)) {
+            throw new CommandException(
+                    ExitCodes.USAGE,
+                    "--subscription, --client, --retained, --definitions and --complete do not apply to a subscription queue; name its topic");
+        }
         List<Address> named =
-                destinations.stream().map(Address::parse).distinct().toList();
+                sources.stream().map(ExportSource::address).distinct().toList();
         MoveGuard moves = MoveGuard.start(client, named);
         if (namesOneSource()) {
             for (Address address : named) exporter.exportSource(source(address));
+        } else if (hasSubscriptionQueue) {
+            for (ExportSource each : sources) {
+                if (!each.isSubscription()) exporter.exportDestinations(List.of(each.address()), false, false);
+                else if (!sources.contains(new ExportSource(each.address(), ""))) exporter.exportSource(each.backlog());
+            }
         } else {
             exporter.exportDestinations(named, definitions || complete, complete);
         }

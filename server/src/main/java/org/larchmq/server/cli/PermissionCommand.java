@@ -10,6 +10,7 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.Ruling;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.server.operation.NameTranslation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -50,6 +51,10 @@ final class PermissionCommand extends GroupCommand {
             return Grant.of(permissions, pattern);
         }
 
+        final String warning() {
+            return NameTranslation.warningForPattern(pattern);
+        }
+
         /** Whoever tries permissions out on the broker's machine would otherwise believe that they have no effect. */
         final void noteOpenLoopback(AccessRules rules) {
             if (!rules.role(Role.LOOPBACK).equals(AccessRules.FRESH.role(Role.LOOPBACK))) return;
@@ -66,7 +71,7 @@ final class PermissionCommand extends GroupCommand {
         @Override
         void run(RuleEditor editor) throws IOException {
             editor.grant(role, grant());
-            say("Granted " + grant() + " to role '" + role + "'");
+            say("Granted " + grant() + " to role '" + role + "'" + warning());
             noteOpenLoopback(editor.rules());
         }
     }

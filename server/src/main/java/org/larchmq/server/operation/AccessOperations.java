@@ -221,7 +221,11 @@ public final class AccessOperations {
         Grant grant = Grant.of(call.get(PERMISSIONS), call.get(PATTERN));
         String role = call.get(ROLE);
         return gives
-                ? change(call, "Granted " + grant + " to role '" + role + "'", rules -> rules.grant(role, grant))
+                ? change(
+                        call,
+                        "Granted " + grant + " to role '" + role + "'"
+                                + NameTranslation.warningForPattern(call.get(PATTERN)),
+                        rules -> rules.grant(role, grant))
                 : change(call, "Revoked " + grant + " from role '" + role + "'", rules -> rules.revoke(role, grant));
     }
 

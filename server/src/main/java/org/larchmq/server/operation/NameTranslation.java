@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.ActiveMqName;
+import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.NameSyntax;
 import org.larchmq.message.Names;
@@ -18,7 +19,7 @@ import org.larchmq.server.monitor.AdminError;
  * console and exports write the prefix, so a queue that literally has such a name is never mistaken for a subscription.
  */
 @NullMarked
-final class NameTranslation {
+public final class NameTranslation {
     private static final List<String> SOURCES = List.of("queue", "destination");
     private static final List<String> ADDRESSES = List.of("queue", "destination", "target", "origin", "pattern");
 
@@ -65,10 +66,15 @@ final class NameTranslation {
             added = Map.of("name", meant.subscription(), "client", "");
         } else if (SOURCES.contains(parameter) && has(call, "subscription") && has(call, "client")) {
             added = Map.of(parameter, address, "subscription", meant.subscription(), "client", "");
+        } else if (parameter.equals("origin")) {
+            throw AdminError.BAD_REQUEST.because(
+                    "'" + meant.subscription() + "' is a subscription, and an origin is a queue or topic",
+                    "select its dead letters with the selector " + DeliveryProperties.SUBSCRIPTION + " = '"
+                            + meant.subscription().replace("'", "''") + "'");
         } else {
             throw AdminError.BAD_REQUEST.because(
                     "'" + meant.subscription() + "' is a subscription, and '" + operation.name()
-                            + "' needs a destination as its " + parameter,
+                            + "' needs a queue or topic as its " + parameter,
                     "name a queue or a whole topic, such as " + address
                             + "; 'larchmq subscription list' shows the subscription");
         }
@@ -86,6 +92,14 @@ final class NameTranslation {
         return problem == null
                 ? ""
                 : ". Warning: the name is taken literally. If it was written for ActiveMQ, it " + problem;
+    }
+
+    /** Like {@link #warningFor}, for the pattern of a grant or a placement. */
+    public static String warningForPattern(String pattern) {
+        boolean isForSubscriptions = ActiveMqName.isTranslated(pattern) || pattern.matches("(queue://)?Consumer\\..+");
+        return isForSubscriptions
+                ? ". Warning: this covers no subscription queue; if it was written for ActiveMQ, name the topic, such as VirtualTopic.orders"
+                : "";
     }
 
     /** Like {@link #warningFor}, for the pattern of a setting. */

@@ -208,7 +208,10 @@ public final class ShardOperations {
                     .filter(rule -> !result.isDone() && !call.isDryRun() && rule.isChanging() && concerns(call, rule))
                     .map(PlacementRule::pattern)
                     .toList();
-            return new ShardChange(result.summary(), result.isDone(), result.details(), changing);
+            String warning = call.operation().name().equals("placement set")
+                    ? NameTranslation.warningForPattern(call.get(PATTERN))
+                    : "";
+            return new ShardChange(result.summary() + warning, result.isDone(), result.details(), changing);
         });
     }
 
