@@ -5,7 +5,10 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Properties;
 import javax.naming.Context;
@@ -80,6 +83,9 @@ public record Brokers(
         Thread thread = Thread.currentThread();
         ClassLoader previous = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);
+        PrintStream errors = System.err;
+        // Artemis's client prints a URL that it cannot parse, with its passwords
+        System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
         try {
             Object found = new InitialContext(environment).lookup("ConnectionFactory");
             if (found instanceof ConnectionFactory factory) return factory;
@@ -92,8 +98,10 @@ public record Brokers(
                     jndi + ": cannot look up ConnectionFactory: " + Failures.describe(e) + ". Remedy: "
                             + (lacksClass
                                     ? "add the missing jar to remote.classpath, and " + JAKARTA_CLIENT
-                                    : "check " + Context.INITIAL_CONTEXT_FACTORY + " and " + Context.PROVIDER_URL));
+                                    : "check " + Context.INITIAL_CONTEXT_FACTORY + " and " + Context.PROVIDER_URL
+                                            + ", in which special characters must be percent-encoded"));
         } finally {
+            System.setErr(errors);
             thread.setContextClassLoader(previous);
         }
     }

@@ -11,13 +11,16 @@ import java.io.IOException;
 import java.io.InvalidClassException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.List;
 import javax.naming.Context;
+import javax.naming.NamingException;
 import javax.naming.spi.InitialContextFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,34 @@ class BrokersTest {
             return (Context) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {Context.class}, (proxy, method, arguments) -> this);
         }
+    }
+
+    /** Prints a URL that it cannot parse, as Artemis's client does. */
+    public static final class Talkative implements InitialContextFactory {
+        @Override
+        public Context getInitialContext(Hashtable<?, ?> environment) throws NamingException {
+            System.err.println("tcp://old?password=s3cret^");
+            throw new NamingException("invalid URL");
+        }
+    }
+
+    @Test
+    void aClientCannotPrintItsUrl() throws Exception {
+        Path classes = Path.of(Talkative.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        PrintStream original = System.err;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            assertThatThrownBy(() -> load(classes, Talkative.class, "tcp://localhost"))
+                    .hasMessageContaining("percent-encoded");
+        } finally {
+            System.setErr(original);
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8)).doesNotContain("s3cret");
     }
 
     private void load(Path classes, Class<?> factory, String url) throws IOException {
