@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.message.ActiveMqName;
 import org.larchmq.server.bridge.BridgeConfig.ClassPathEntry;
 import org.larchmq.server.bridge.BridgeConfig.Login;
 import org.larchmq.server.bridge.BridgeConfig.Route;
@@ -182,6 +183,11 @@ final class BridgeFile {
             }
             if (NOT_ONE_DESTINATION.matcher(address.name()).find())
                 throw error(get(key), "'" + text(key) + "' is not the name of one destination", remedy);
+            if (ActiveMqName.isTranslated(address.name()))
+                throw error(
+                        get(key),
+                        "'" + text(key) + "' is the queue of a virtual topic",
+                        "route its topic://VirtualTopic.NAME, and let the old consumers finish this queue");
             return address;
         }
     }

@@ -56,6 +56,7 @@ class BridgeConfigTest {
             out: queue://replies | in: a, in: b | 5 | twice
             queue://replies | topic://prices.> | 5 | one destination
             queue://replies | prices::audit | 5 | one destination
+            queue://replies | Consumer.A.VirtualTopic.x | 5 | route its topic
             queue://replies | Topic://prices | 5 | one destination
             passwordFile: old.pw | password: s3cret | 1 | unknown key 'password'
             user: move, | '' | 1 | has no 'user'
