@@ -58,6 +58,7 @@ public final class UnusualMessages {
             checks.amqpMessagesWithOneIdAllCross(amqpUrl, "through-qpid");
             checks.oversizedMessagesAreRejectedIntact();
             if (isArtemis) checks.anUntypedBodyIsRejectedIntact();
+            else checks.oversizedHeadersDoNotBlockAnOutboundRoute();
         }
     }
 
@@ -115,6 +116,15 @@ public final class UnusualMessages {
         assert Arrays.equals(rejected.receive(PATIENCE_MILLIS).getBody(byte[].class), body);
         assert rejected.receive(PATIENCE_MILLIS).getBody(String.class).equals(text);
         assert Arrays.equals((byte[]) ((ObjectMessage) rejected.receive(PATIENCE_MILLIS)).getObject(), body);
+    }
+
+    private void oversizedHeadersDoNotBlockAnOutboundRoute() throws JMSException {
+        String large = "x".repeat(70_000);
+        ours.createProducer().setJMSCorrelationID(large).send(ours.createQueue("replies"), "large");
+        ours.createProducer().send(ours.createQueue("replies"), "next");
+        assert receiveCrossed("rejected").getJMSCorrelationID().equals(large);
+        Message next = old.createConsumer(old.createQueue("replies")).receive(PATIENCE_MILLIS);
+        assert next.getBody(String.class).equals("next");
     }
 
     private void anUntypedBodyIsRejectedIntact() throws JMSException {

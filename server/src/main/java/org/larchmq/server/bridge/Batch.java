@@ -24,7 +24,7 @@ final class Batch {
     /** A received message, and what has become of it. */
     final class Entry {
         final Message message;
-        private boolean isMeasured;
+        private long ownBytes;
         private boolean isStored;
         private @Nullable String rejection;
 
@@ -33,8 +33,12 @@ final class Batch {
         }
 
         void measured(long itsBytes) {
-            if (!isMeasured) bytes += itsBytes;
-            isMeasured = true;
+            bytes += itsBytes - ownBytes;
+            ownBytes = itsBytes;
+        }
+
+        long bytes() {
+            return ownBytes;
         }
 
         /** Records the message's checksum. Returns false if another message of the batch has it too. */

@@ -63,6 +63,17 @@ final class Endpoint implements AutoCloseable {
         if (reported != null) throw reported;
     }
 
+    /** Returns false if the connection has failed. */
+    boolean tryRollback() {
+        try {
+            checkConnected();
+            session.rollback();
+            return true;
+        } catch (JMSException | RuntimeException e) {
+            return false;
+        }
+    }
+
     @Override
     public void close() {
         close(connection);

@@ -32,6 +32,8 @@ final class RouteRunner implements Runnable {
 
     /** Below the default delivery limits of Artemis, Classic and LarchMQ. */
     private static final int MAX_ATTEMPTS = 5;
+    /** No broker is known to refuse a smaller message for its size. */
+    private static final int SUSPECT_BYTES = 32 << 10;
 
     private final BridgeConfig.Route route;
     private final Brokers.Connector sourceBroker;
@@ -207,11 +209,13 @@ final class RouteRunner implements Runnable {
         } catch (Target.UnavailableException e) {
             hold(source, Failures.describe(e));
             // One at a time, because a target that is nearly full may never have room for the whole batch.
-            for (Batch.Entry entry : batch.entries()) storeAlone(source, entry);
+            for (Batch.Entry entry : batch.entries()) storeAlone(source, batch, entry);
         }
     }
 
-    private void storeAlone(Source source, Batch.Entry entry) throws JMSException, AbandonException {
+    /** Artemis can close the connection when a message's headers are too large, and does not say so. */
+    private void storeAlone(Source source, Batch batch, Batch.Entry entry) throws JMSException, AbandonException {
+        int lostConnections = 0;
         while (entry.rejection() == null) {
             try {
                 send(source, entry);
@@ -220,7 +224,18 @@ final class RouteRunner implements Runnable {
                 backOff.reset();
                 return;
             } catch (Target.UnavailableException e) {
-                hold(source, Failures.describe(e) + "; the next message is " + entry.message.getJMSMessageID());
+                lostConnections = e.hasLostConnection ? lostConnections + 1 : 0;
+                boolean isSuspect = !route.isInbound() && entry.bytes() >= SUSPECT_BYTES;
+                if (isSuspect && lostConnections >= MAX_ATTEMPTS && route.rejected() != null)
+                    entry.reject("it ends each connection, perhaps because its headers are too large: "
+                            + Failures.describe(e));
+                else
+                    hold(
+                            source,
+                            Failures.describe(e) + "; " + batch.stored()
+                                    + " of the batch are stored, and the next message is "
+                                    + entry.message.getJMSMessageID()
+                                    + ". Remedy: repair the target, or if it can never accept that message, stop the bridge and move it to another queue");
             }
         }
     }

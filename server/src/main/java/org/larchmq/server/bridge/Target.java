@@ -28,8 +28,12 @@ final class Target implements AutoCloseable {
     static final class UnavailableException extends Exception {
         private static final long serialVersionUID = 1;
 
-        UnavailableException(Exception cause) {
-            super("the target is unavailable", cause);
+        /** Whether an established connection has ended. A full or forbidden destination leaves it open. */
+        final boolean hasLostConnection;
+
+        UnavailableException(Exception cause, boolean hasLostConnection) {
+            super("the target has failed", cause);
+            this.hasLostConnection = hasLostConnection;
         }
     }
 
@@ -105,6 +109,7 @@ final class Target implements AutoCloseable {
 
     private static boolean isFaultOfMessage(Exception failure) {
         return failure instanceof MessageFormatException
+                || Vendors.isHeaderTooLong(failure)
                 || (failure instanceof JMSException refusal
                         && ClientError.MESSAGE_TOO_LARGE.text().equals(refusal.getErrorCode()));
     }
@@ -120,8 +125,9 @@ final class Target implements AutoCloseable {
     }
 
     private UnavailableException disconnect(Exception cause) {
+        boolean hasLostConnection = connected != null && !connected.endpoint().tryRollback();
         close();
-        return new UnavailableException(cause);
+        return new UnavailableException(cause, hasLostConnection);
     }
 
     @Override

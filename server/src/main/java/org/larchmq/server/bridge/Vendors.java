@@ -85,6 +85,11 @@ final class Vendors {
                     + " transport.transformer=jms on ActiveMQ Classic, or bridge this destination with Qpid JMS");
     }
 
+    /** Classic's client has no exception type for a header above 64 KiB. */
+    static boolean isHeaderTooLong(Exception failure) {
+        return Failures.describe(failure).contains("too long to encode");
+    }
+
     /** Whether a message of none of the five body types has a body all the same. */
     static boolean hasHiddenBody(Message message) {
         Class<?> type = message.getClass();

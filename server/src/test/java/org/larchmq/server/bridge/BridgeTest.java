@@ -291,6 +291,18 @@ class BridgeTest {
     }
 
     @Test
+    void aLargeMessageThatEndsEveryConnectionIsRejected() {
+        here.createProducer().send(queue, new byte[100_000]);
+        atRemote.always("commit", BridgeTest::fail);
+        atRemote.always("rollback", BridgeTest::fail);
+        Bridge bridge = start(new BridgeConfig.Route(false, Address.parse(name), Address.parse(name + ".rejected")));
+        awaitStatus(bridge, status -> status.rejected() == 1);
+        assertThat(here.createConsumer(here.createQueue(name + ".rejected"))
+                        .receiveBody(byte[].class, PATIENCE.toMillis()))
+                .hasSize(100_000);
+    }
+
+    @Test
     void withoutARejectedQueueTheRouteStopsAtTheMessage() throws Exception {
         Message object = there.createObjectMessage(new UUID(1, 2));
         there.createProducer().send(queue, "a").send(queue, object).send(queue, "b");
