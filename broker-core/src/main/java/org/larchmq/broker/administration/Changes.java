@@ -137,18 +137,24 @@ public final class Changes {
         return changeSettings(() -> rooms.settings().set(pattern, name, value));
     }
 
-    /** Fails as {@link #set} would, and changes nothing. Returns what {@link SettingChanges#describeLoss} says. */
+    /** Fails as {@link #set} would, and changes nothing. Describes the messages that the change would delete. */
     public CompletableFuture<String> checkSetting(String pattern, String name, String value) {
         SettingChanges settings = rooms.settings();
-        return committed(() -> settings.describeLoss(
-                pattern, List.of(name), settings.check(pattern, name, value), state.retentions()));
+        return committed(() -> describeLoss(pattern, List.of(name), settings.check(pattern, name, value)));
     }
 
     /** Like {@link #checkSetting}, for {@link #unset}. */
     public CompletableFuture<String> checkUnset(String pattern, String name) {
         SettingChanges settings = rooms.settings();
-        return committed(
-                () -> settings.describeLoss(pattern, settings.checkUnset(pattern, name), "", state.retentions()));
+        return committed(() -> describeLoss(pattern, settings.checkUnset(pattern, name), ""));
+    }
+
+    private String describeLoss(String pattern, List<String> names, String value) {
+        String retained = rooms.settings().describeLoss(pattern, names, value, state.retentions());
+        String superseded = rooms.settings().describeSuperseding(pattern, names, value, state.destinations());
+        if (ownership.isSharded() && rooms.settings().givesNewKey(pattern, names, value))
+            superseded = "this deletes all but the newest message of each key in the matching queues of every shard";
+        return retained + (retained.isEmpty() || superseded.isEmpty() ? "" : "; ") + superseded;
     }
 
     /** @param name empty for everything that was set for the pattern */

@@ -1,9 +1,12 @@
 package org.larchmq.broker.policy;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -18,6 +21,7 @@ import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.RunTimeSettings;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
@@ -185,6 +189,40 @@ public final class SettingChanges {
                 + Views.address(losing.get(0).isTopic(), losing.get(0).name())
                 + (losing.size() > 1 ? " and " + (losing.size() - 1) + " more" : "") + ", with " + messages
                 + (messages == 1 ? " retained message" : " retained messages");
+    }
+
+    /** Like {@link #describeLoss}, for the backlogs that would get another last-value key. */
+    public String describeSuperseding(
+            String pattern, List<String> names, String value, Collection<Destination> destinations) {
+        if (!names.contains(DestinationSettings.LAST_VALUE_KEY.name())) return "";
+        Map<Destination, Optional<String>> before = new LinkedHashMap<>();
+        for (Destination each : destinations) {
+            if (each.kind() == DestinationKind.QUEUE && each.unsettledMessages() > 1) before.put(each, keyOf(each));
+        }
+        List<Destination> losing = policy.supposing(
+                pattern,
+                valuesAfter(pattern, names, value),
+                () -> before.keySet().stream()
+                        .filter(each -> keyOf(each).isPresent() && !keyOf(each).equals(before.get(each)))
+                        .toList());
+        if (losing.isEmpty()) return "";
+        return "this deletes all but the newest message of each key in "
+                + Views.address(false, losing.get(0).name())
+                + (losing.size() > 1 ? " and " + (losing.size() - 1) + " more" : "") + ", with "
+                + losing.stream().mapToLong(Destination::unsettledMessages).sum() + " messages";
+    }
+
+    /** Whether a change gives a pattern another last-value key. */
+    public boolean givesNewKey(String pattern, List<String> names, String value) {
+        if (!names.contains(DestinationSettings.LAST_VALUE_KEY.name())) return false;
+        Supplier<Optional<String>> key =
+                () -> policy.of(false, DestinationPattern.parse(pattern).name(), DestinationSettings.LAST_VALUE_KEY);
+        Optional<String> after = policy.supposing(pattern, valuesAfter(pattern, names, value), key);
+        return after.isPresent() && !after.equals(key.get());
+    }
+
+    private Optional<String> keyOf(Destination queue) {
+        return policy.of(false, queue.name(), DestinationSettings.LAST_VALUE_KEY);
     }
 
     private void append(SettingChanged change) {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.TextValues;
@@ -285,6 +286,9 @@ public final class DestinationSettings {
     }
 
     private static String propertyName(String text) {
+        if (text.equals("JMSXDeliveryCount") || DeliveryProperties.NAMES.contains(text))
+            throw new IllegalArgumentException(
+                    "must name a property that producers set; this one is added on delivery");
         if (text.matches("JMS(?![X_]).*"))
             throw new IllegalArgumentException("must name a property, not a header; copy the header to a property");
         if (text.matches("(?!(?i:true|false)$)[^\\s\\p{Cc},'\"]{1,255}")) return text;

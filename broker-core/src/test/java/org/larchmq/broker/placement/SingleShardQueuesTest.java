@@ -146,4 +146,14 @@ class SingleShardQueuesTest extends ShardScenario {
                 .map(SimulatedClient.Delivery::messageSequence)
                 .endsWith(100L);
     }
+
+    @Test
+    void aNewKeyWarnsOfBacklogsOnOtherShards() {
+        place("prices", "b");
+        String loss = shards.await(shards.broker("main")
+                .shard
+                .administrator()
+                .submit(admin -> admin.changes().checkSetting("queue://prices", "lastValue.key", "isin")));
+        assertThat(loss).contains("deletes", "every shard");
+    }
 }

@@ -91,7 +91,13 @@ final class ShardedChanges {
                             + " is not, and stored messages stay on their shard",
                     "choose a target on the same shards, name one shard with --shard, or use 'larchmq export' and 'larchmq import'");
         }
-        ShardedSends.createPartitions(shards, target, sources);
+        try {
+            ShardedSends.createPartitions(shards, target, sources);
+        } catch (AdminException e) {
+            if (e.error() != AdminError.NOT_FOUND) throw e;
+            throw AdminError.NOT_FOUND.because(
+                    e.problem().message(), "create it first with 'larchmq destination create'");
+        }
         return onEveryHolder(shards);
     }
 
