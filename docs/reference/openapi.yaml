@@ -3548,8 +3548,8 @@ paths:
                   type: string
                   maxLength: 32
                 force:
-                  description: Proceed although clients of an earlier release would be cut off, or a move would drop messages that exceed
-                    a limit.
+                  description: Proceed although clients of an earlier release would be cut off, a move would drop messages over a limit
+                    or reorder retained ones, or an exclusive or last-value queue would be split.
                   type: boolean
                 move:
                   description: Also move the stored messages to their new shards.
@@ -3720,8 +3720,8 @@ paths:
                   - name
                   - key
                 force:
-                  description: Proceed although clients of an earlier release would be cut off, or a move would drop messages that exceed
-                    a limit.
+                  description: Proceed although clients of an earlier release would be cut off, a move would drop messages over a limit
+                    or reorder retained ones, or an exclusive or last-value queue would be split.
                   type: boolean
                 move:
                   description: Also move the stored messages to their new shards.
@@ -3763,8 +3763,8 @@ paths:
                   type: string
                   maxLength: 1024
                 force:
-                  description: Proceed although clients of an earlier release would be cut off, or a move would drop messages that exceed
-                    a limit.
+                  description: Proceed although clients of an earlier release would be cut off, a move would drop messages over a limit
+                    or reorder retained ones, or an exclusive or last-value queue would be split.
                   type: boolean
                 move:
                   description: Also move the stored messages to their new shards.
@@ -4989,6 +4989,7 @@ components:
       - held
       - prefetched
       - selector
+      - standby
       properties:
         destination:
           type: string
@@ -5005,6 +5006,8 @@ components:
           type: integer
         selector:
           type: string
+        standby:
+          type: boolean
         shard:
           type: string
         shards:

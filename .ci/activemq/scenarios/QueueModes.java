@@ -85,7 +85,7 @@ final class QueueModes {
     static void aRollbackKeepsConsumerAndOrder(Peer peer) throws Exception {
         Tested tested = Tested.of(peer, "exclusive");
         Session session = peer.session(Session.SESSION_TRANSACTED);
-        tested.send("a", "b", "c");
+        for (String text : List.of("a", "b", "c")) Peer.send(tested.session, tested.queue, text, "JMSXGroupID", text);
         MessageConsumer first = session.createConsumer(tested.queue);
         Peer.expect(first, "a");
         tested.consumer();
@@ -106,6 +106,19 @@ final class QueueModes {
         first.close();
         tested.send("b2");
         Peer.expect(second, "b1", "b2");
+    }
+
+    @Scenario(on = "artemis")
+    static void theOldestConsumerSelectsNothing(Peer peer) throws Exception {
+        Tested tested = Tested.of(peer, "exclusive");
+        MessageConsumer first = peer.session().createConsumer(tested.queue, KEY + " = 'a'");
+        MessageConsumer second = tested.consumer();
+        tested.send("b");
+        if (peer.differs("Selectors on an exclusive queue")) {
+            Peer.equal(null, second.receiveNoWait());
+            first.close();
+        }
+        Peer.expect(second, "b");
     }
 
     @Scenario(on = "artemis")

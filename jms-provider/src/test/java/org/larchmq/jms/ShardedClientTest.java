@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.InvalidClientIDRuntimeException;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -401,6 +403,33 @@ class ShardedClientTest {
             placements.set("moving", SlotTable.By.KEY, "c");
             load.awaitProgress();
             load.verify();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void unconfirmedSendsRecreateAnUnusedQueueWhereverItIsPlaced() {
+        String replies = "replies." + name;
+        ShardedCluster.get(cluster.leader("main")
+                .inspection()
+                .administrator()
+                .orElseThrow()
+                .submit(admin -> admin.changes()
+                        .set("queue://" + replies, "deleteUnusedAfter", "1ms")
+                        .thenCompose(done -> admin.changes().set("queue://" + replies, "retention.time", "none"))));
+        for (String shard : List.of("main", "b", "c")) {
+            if (!shard.equals("main")) placements.set(replies, SlotTable.By.NAME, shard);
+            for (String text : List.of("first", "again")) {
+                context.createProducer()
+                        .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
+                        .send(new LarchQueue(replies), text);
+                try (JMSConsumer consumer = context.createConsumer(new LarchQueue(replies))) {
+                    assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo(text);
+                }
+                ShardedCluster.await(
+                        "the deletion",
+                        () -> cluster.onShard(shard, each -> each.state().find(false, replies) == null));
+            }
         }
     }
 }

@@ -106,9 +106,10 @@ public final class Dispatcher implements DeliveryTurn {
         this.redeliveryRules = redeliveryRules;
         this.tracer = new Tracer(state, log);
         this.forwarder = new Forwarder(state, journal, log, tracer, clock::currentTimeMillis);
-        this.expired = new ExpiredMessages(redeliveryRules, forwarder, new RetainedRange(journal, log, clock));
-        this.pauses = new Pauses(redeliveryRules);
         this.queueModes = new QueueModes(policy, this, clock);
+        this.expired =
+                new ExpiredMessages(redeliveryRules, forwarder, new RetainedRange(journal, log, clock), queueModes);
+        this.pauses = new Pauses(redeliveryRules);
         journal.onCopyStored(queueModes::copied);
         this.branchKeys = new BranchKeys(state, this);
         branchKeys.recovered();

@@ -16,11 +16,18 @@ public final class ExpiredMessages {
     private final RedeliveryRules redeliveryRules;
     private final Forwarder forwarder;
     private final RetainedRange range;
+    private final QueueModes modes;
 
-    ExpiredMessages(RedeliveryRules redeliveryRules, Forwarder forwarder, RetainedRange range) {
+    ExpiredMessages(RedeliveryRules redeliveryRules, Forwarder forwarder, RetainedRange range, QueueModes modes) {
+        this.modes = modes;
         this.redeliveryRules = redeliveryRules;
         this.forwarder = forwarder;
         this.range = range;
+    }
+
+    /** A last-value queue retains expired messages, or a seek would bring back the values that they have replaced. */
+    public boolean leaveRetentionOf(Destination destination) {
+        return !modes.keepsLastValues(destination);
     }
 
     /** Whoever releases an expired message from a retention tells this first. */
@@ -69,6 +76,7 @@ public final class ExpiredMessages {
         if (retention == null || message.inMemory() || !retention.retains(message.priority(), message.queueOffset())) {
             return;
         }
+        if (!leaveRetentionOf(retention.destination())) return;
         range.exclude(retention.destination().lane(message.priority()), message.queueOffset());
         forwarder.drop(new WaitingMessage(retention.subscription(), message.priority(), message.queueOffset(), false));
     }

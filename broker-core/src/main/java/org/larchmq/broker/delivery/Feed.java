@@ -76,8 +76,10 @@ public final class Feed {
         if (subscription.isGone() || subscription.isRetention()) return;
         LastValues.Rule rule = dispatcher.queueModes().lastValueRule(subscription.destination());
         if (!Objects.equals(rule, lastValues == null ? null : lastValues.rule())) {
+            LastValues former = lastValues;
             forgetLastValues();
             if (rule != null) lastValues = new LastValues(this, dispatcher, rule);
+            if (rule != null && former != null) lastValues.takeOver(former);
             everythingAvailable();
         }
         if (isExclusive == dispatcher.queueModes().isExclusive(subscription.destination())) return;
@@ -220,8 +222,13 @@ public final class Feed {
         servedSelectors = selectors;
     }
 
+    /** Whether the queue is exclusive, and this is not its active consumer. */
+    public boolean isStandby(Consumer consumer) {
+        return isExclusive && (consumers.isEmpty() || consumers.get(0) != consumer);
+    }
+
     boolean serves(Consumer consumer) {
-        if (isExclusive && (consumers.isEmpty() || consumers.get(0) != consumer)) return false;
+        if (isStandby(consumer)) return false;
         return servedSelectors.isEmpty() || servedSelectors.contains(consumer.selectorText());
     }
 

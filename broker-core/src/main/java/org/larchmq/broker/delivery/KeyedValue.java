@@ -36,6 +36,8 @@ record KeyedValue(
         COPIED,
         /** Redriven, moved from another queue, or imported without its store time. */
         FORWARDED,
+        /** Brought from another broker by the bridge, which keeps the order within a priority. */
+        RELAYED,
         /** Scheduled, or part of the backlog. */
         UNKNOWN
     }
@@ -49,7 +51,7 @@ record KeyedValue(
         if (noted != null) origin = noted;
         if (message.trail() != null) origin = Origin.FORWARDED;
         // forwarding gives a message a new store time, and so does a shutdown to a non-persistent one
-        boolean hasStoreTime = origin != Origin.FORWARDED && content.isPersistent();
+        boolean hasStoreTime = origin != Origin.FORWARDED && origin != Origin.RELAYED && content.isPersistent();
         return new KeyedValue(
                 place,
                 round,
@@ -57,7 +59,7 @@ record KeyedValue(
                 content.isPersistent(),
                 hasStoreTime ? message.timeMillis() : 0,
                 Math.max(dueMillis, MessageLayout.timestampMillis(content.buffer(), content.at())),
-                dueMillis == 0 ? content.producerId() : 0,
+                dueMillis == 0 && noted != Origin.RELAYED ? content.producerId() : 0,
                 content.sequence(),
                 Place.inMemory(place) ? 0 : message.row().physicalOffset(),
                 !message.mayHaveAwaitedCommit());
@@ -82,17 +84,16 @@ record KeyedValue(
         int stored = compare(storedMillis, other.storedMillis);
         int sent = compare(sentMillis, other.sentMillis);
         if (stored < 0 || sent < 0) return false;
-        if (origin == Origin.FORWARDED) return other.origin == Origin.FORWARDED && sent > 0 && arrivedAfter(other);
+        if (origin == Origin.RELAYED && other.origin == Origin.RELAYED)
+            return isInLaneOf(other) ? arrivedAfter(other) : sent > 0;
+        if (isForwarded()) return other.isForwarded() && sent > 0 && arrivedAfter(other);
         // copies arrive priority by priority, and the other one may have been committed after this one was stored
         if (origin == Origin.COPIED && !isInLaneOf(other) && !other.arrivedWhenStored) return false;
         boolean isLater = stored > 0 || sent > 0;
         // after a restart during a move, this one may be an earlier part of the same copy
         if (other.hasReturned() && !hasReturned())
             return isLater
-                    && (origin == Origin.SENT
-                            || isInLaneOf(other)
-                            || other.origin == Origin.FORWARDED
-                            || other.arrivedWhenStored);
+                    && (origin == Origin.SENT || isInLaneOf(other) || other.isForwarded() || other.arrivedWhenStored);
         boolean follows = arrivedAfter(other)
                 || (!other.arrivedAfter(this) && other.arrivedWhenStored && other.physicalOffset < physicalOffset);
         // relocation changes physical offsets, so within one millisecond they order only original entries
@@ -101,7 +102,11 @@ record KeyedValue(
     }
 
     private boolean hasReturned() {
-        return origin == Origin.COPIED || origin == Origin.FORWARDED;
+        return origin == Origin.COPIED || isForwarded();
+    }
+
+    private boolean isForwarded() {
+        return origin == Origin.FORWARDED || origin == Origin.RELAYED;
     }
 
     /** False in both directions for messages of different priorities in one round. */

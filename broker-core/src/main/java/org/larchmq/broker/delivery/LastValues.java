@@ -8,6 +8,7 @@ import org.larchmq.broker.order.Place;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.Trail;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -37,6 +38,7 @@ final class LastValues {
     private final Destination queue;
     private final Rule rule;
     private final LastValueKeys keys;
+    private final DeduplicationId ids = new DeduplicationId();
     private final LastValueIndex index;
     private final Map<Long, Scan> scans = new TreeMap<>();
     private final Map<Long, KeyedValue.Origin> copies = new HashMap<>();
@@ -59,6 +61,13 @@ final class LastValues {
         for (Scan scan : scans.values())
             scan.backlogEnd =
                     scan.inMemory ? Long.MAX_VALUE : scan.lane.logged().endOffset();
+    }
+
+    /** If only the limit has changed, keeps what the backlog does not tell. */
+    void takeOver(LastValues former) {
+        if (!former.rule.property.equals(rule.property)) return;
+        copies.putAll(former.copies);
+        former.scans.forEach((place, scan) -> scanOf(place).superseded.takeOver(scan.superseded));
     }
 
     Rule rule() {
@@ -191,6 +200,10 @@ final class LastValues {
             KeyedValue.Origin noted = inMemory || copies.isEmpty()
                     ? null
                     : copies.remove(message.row().physicalOffset());
+            // the expiry sweep has already passed a replayed value
+            if (!inMemory && next < backlogEnd && message.isExpired(dispatcher.clock()))
+                dispatcher.state().expiring().note(lane, next, 0);
+            if (ids.isRelayed(message.ref())) noted = KeyedValue.Origin.RELAYED;
             String key = keys.read(message.buffer(), message.at());
             Trail trail = dispatcher.trailOf(feed.subscription());
             // dead letters come from any destination, and each records a failure

@@ -35,6 +35,11 @@ final class SupersededMessages {
         this.inMemory = inMemory;
     }
 
+    void takeOver(SupersededMessages former) {
+        held.addAll(former.held);
+        for (int i = 0; i < former.dueCount; i++) markDue(former.due[i]);
+    }
+
     void add(long offset) {
         if (handout().isWithNobody(offset)) markDue(offset);
         else held.add(offset);

@@ -342,7 +342,8 @@ public final class Listings {
                 client.clientId(),
                 consumer.heldMessages(),
                 consumer.prefetchedMessages(),
-                selector);
+                selector,
+                consumer.feed().isStandby(consumer));
     }
 
     private <T, V> CompletableFuture<Page<V>> describe(Ranking<T> ranking, Function<T, V> view) {

@@ -268,6 +268,8 @@ public final class SeekHandler {
                 warnings.add("the replay is complete only from " + Instant.ofEpochMilli(retention.sinceMillis())
                         + " on, because some earlier messages have expired or were trimmed");
             }
+            if (messages > 0 && dispatcher.queueModes().keepsLastValues(subscription.destination()))
+                warnings.add("the count includes superseded and expired values, which are not delivered");
             Result outcome = new Result(messages, connections, List.copyOf(warnings));
             if (!request.dryRun()) {
                 shard.journal().append(new SubscriptionRewound(subscription.id(), queueOffsets));

@@ -251,7 +251,7 @@ public final class ExpirySweep {
             earliest = Math.min(earliest, expiration);
             return;
         }
-        if (lane.isRetained(next)) {
+        if (lane.isRetained(next) && dispatcher.expired().leaveRetentionOf(lane.destination())) {
             latestRetainedMillis = Math.max(latestRetainedMillis, StoredPayload.timeMillis(stored, stored.position()));
             settle(lane.destination().retention().subscription(), lane.priority());
         }

@@ -118,7 +118,20 @@ public interface Views {
             String client,
             int held,
             int prefetched,
-            String selector) {}
+            String selector,
+            boolean standby) {
+        /** For a consumer that does not stand by for the active one of an exclusive queue. */
+        public ConsumerView(
+                String destination,
+                long connection,
+                String user,
+                String client,
+                int held,
+                int prefetched,
+                String selector) {
+            this(destination, connection, user, client, held, prefetched, selector, false);
+        }
+    }
 
     /** @param staged messages in its open transactions */
     record ConnectionView(

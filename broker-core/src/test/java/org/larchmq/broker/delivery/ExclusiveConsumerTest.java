@@ -20,6 +20,8 @@ class ExclusiveConsumerTest extends PricesQueue {
         SimulatedClient second = consume(10);
         second.ask(1);
         send(new Draft(), new Draft().key("g"), new Draft().persistent(false));
+        Feed feed = broker.dispatcher().feed(prices().onlySubscription());
+        assertThat(feed.holders().map(feed::isStandby)).containsExactly(false, true);
         assertThat(first.events).as("recalls").isEmpty();
         succeed(then -> first.closeConsumer(1, 1, then));
         assertThat(received(second)).isEmpty();

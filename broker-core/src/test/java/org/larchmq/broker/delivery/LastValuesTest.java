@@ -10,6 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.find.Searches;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.CapturedLog;
@@ -188,6 +190,7 @@ class LastValuesTest extends PricesQueue {
         assertThatThrownBy(() -> set("lastValue.key", "true")).hasMessageContaining("one message property");
         assertThatThrownBy(() -> broker.administer(admin -> admin.changes().set("topic://a.>", "lastValue.key", KEY)))
                 .hasMessageContaining("only to queues");
+        assertThatThrownBy(() -> set("lastValue.key", "JMSXDeliveryCount")).hasMessageContaining("on delivery");
         broker.limitFeatureLevel(FeatureLevel.V2);
         assertThatThrownBy(() -> set("lastValue.key", "isin")).hasMessageContaining("feature level 3");
     }
@@ -224,5 +227,45 @@ class LastValuesTest extends PricesQueue {
         consume(1);
         send(price("a").priority(9));
         assertThat(waiting()).containsExactly(2L);
+    }
+
+    @Test
+    void changingTheKeyLimitDoesNotReviveAHeldValue() {
+        send(price("a"));
+        SimulatedClient holder = consume(1);
+        send(price("a"));
+        acknowledge(consume(1), 1);
+        set("lastValue.maxKeys", "7");
+        fail(holder, 1);
+        assertThat(waiting()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "expired"})
+    void aSeekDoesNotReviveWhatAnExpiredValueHasReplaced(String expiryQueue) {
+        set("retention.time", "1d");
+        set("expiry.queue", expiryQueue);
+        send(price("a"), price("b"), price("a").expiresAfter(1_000));
+        for (int i = 0; i < 40; i++) broker.advance(1_000);
+        var seek = new SeekRequest(MessageSource.queue("prices"), new SeekRequest.Beginning(), false, false);
+        SeekRequest.Result result = broker.administer(admin -> admin.seek(seek));
+        assertThat(received(consume(10))).containsExactly(2L);
+        assertThat(result.warnings()).singleElement().asString().contains("superseded");
+    }
+
+    @Test
+    void aNewKeyWarnsOfWhatItDeletes() {
+        assertThat(lossWithKey("isin")).isEmpty();
+        send(price("a"), price("b"));
+        assertThat(lossWithKey("isin")).contains("deletes", "queue://prices, with 2 messages");
+        assertThat(lossWithKey(KEY)).isEmpty();
+        assertThat(lossWithKey("none")).isEmpty();
+        broker.administer(admin -> admin.changes().set("queue://#", "lastValue.key", "isin"));
+        String loss = broker.administer(admin -> admin.changes().checkUnset("queue://prices", ""));
+        assertThat(loss).contains("deletes");
+    }
+
+    private String lossWithKey(String key) {
+        return broker.administer(admin -> admin.changes().checkSetting("queue://prices", "lastValue.key", key));
     }
 }

@@ -523,6 +523,7 @@ final class ModelRun {
                 false);
         broker.administer(admin -> admin.seek(request));
         model.seek(sub, from);
+        if (sub.dest.keepsLastValues) compareBacklogs(); // expired values expire again
         open(sub);
     }
 

@@ -374,7 +374,8 @@ final class ReferenceModel {
     List<String> whereIs(int number) {
         Stream<String> copies = Stream.concat(
                         subs(), destinations.values().stream().map(dest -> dest.retention))
-                .flatMap(sub -> sub.copies.stream())
+                .flatMap(sub ->
+                        sub.copies.stream().filter(copy -> copy.sub != copy.sub.dest.retention || !isExpired(copy)))
                 .filter(copy -> copy.msg.number == number)
                 .map(copy -> copy.sub + (copy.holder == null ? "" : " held"));
         return Stream.concat(
@@ -403,7 +404,7 @@ final class ReferenceModel {
                 .forEach(this::expire);
         for (Dest dest : destinations.values()) {
             List<Copy> retained = dest.retention.copies;
-            retained.removeIf(this::isExpired);
+            retained.removeIf(copy -> isExpired(copy) && !(dest.keepsLastValues && hasExpiration(copy)));
             if (retained.removeIf(copy -> nowMillis - copy.arrivedMillis > dest.retentionMillis)) covered("trimmed");
         }
         subs().filter(sub -> sub.dest.dropsOldest).forEach(this::trim);
@@ -426,9 +427,12 @@ final class ReferenceModel {
         queue.copies.removeIf(copy -> copy.isSuperseded && copy.holder == null);
     }
 
+    private static boolean hasExpiration(Copy copy) {
+        return copy.msg.expiresMillis != NONE && copy.reason.isEmpty() && copy.redriven == 0;
+    }
+
     private boolean isExpired(Copy copy) {
-        boolean hasExpiration = copy.msg.expiresMillis != NONE && copy.reason.isEmpty() && copy.redriven == 0;
-        if (hasExpiration) return copy.msg.expiresMillis <= nowMillis;
+        if (hasExpiration(copy)) return copy.msg.expiresMillis <= nowMillis;
         Dest dest = copy.sub.dest;
         boolean isOverdue = !dest.isTopic && nowMillis - copy.arrivedMillis >= dest.timeToLiveMillis;
         if (isOverdue) covered("expired after forwarding");
