@@ -32,12 +32,13 @@ final class Routing {
         String parent = "VirtualTopic." + peer.name;
         List<MessageConsumer> consumers = List.of(
                 session.createConsumer(session.createQueue("Consumer.A." + parent + ".>")),
-                session.createConsumer(session.createTopic(parent + ".>")),
-                session.createDurableSubscriber(session.createTopic(parent + ".>"), "all"));
+                session.createConsumer(session.createTopic(parent + ".>")));
+        MessageConsumer durable = session.createDurableSubscriber(session.createTopic(parent + ".>"), "all");
         for (String topic : List.of(parent, parent + ".eu")) {
             Peer.send(session, session.createTopic(topic), topic);
             for (MessageConsumer consumer : consumers) Peer.expect(consumer, topic);
         }
+        Peer.expect(durable, peer.differs("A durable JMS subscription to `prices.>`") ? parent + ".eu" : parent);
     }
 
     @Scenario(on = "classic")

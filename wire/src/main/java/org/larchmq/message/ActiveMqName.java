@@ -79,6 +79,17 @@ public record ActiveMqName(DestinationKind kind, String destination, String subs
                 : topic;
     }
 
+    /**
+     * Like {@link #problemOf}, for the topic of a durable JMS subscription. Its wildcard is never translated, because turning the names
+     * on or off would then replace the subscription and delete its backlog.
+     */
+    public static @Nullable String problemOfDurable(String topic) {
+        return patternOf(topic).equals(topic)
+                ? null
+                : "leaves out the parent topic in a durable subscription; to include that, subscribe to '"
+                        + patternOf(topic) + "'";
+    }
+
     public static String qualify(String topic, String queue) {
         return topic + SEPARATOR + queue;
     }

@@ -4,7 +4,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.guard.SessionGuard;
-import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
@@ -23,12 +22,10 @@ import org.larchmq.message.Wildcards;
  */
 @NullMarked
 public final class SubscriptionQueues {
-    private final Ownership ownership;
     private final Namesakes namesakes;
     private final Destinations destinations;
 
-    SubscriptionQueues(Ownership ownership, Namesakes namesakes, Destinations destinations) {
-        this.ownership = ownership;
+    SubscriptionQueues(Namesakes namesakes, Destinations destinations) {
         this.namesakes = namesakes;
         this.destinations = destinations;
     }
@@ -58,30 +55,10 @@ public final class SubscriptionQueues {
                                         ? creation(asked.name(), terms.name())
                                         : "run: " + wanted.createCommand()));
             });
-        Source source = existing == null ? asked : keepPattern(guard, asked, existing);
-        return terms.asQueue() ? sourceOfQueue(guard, source, terms.name(), existing) : source;
-    }
-
-    /** Turning ActiveMQ's names on or off changes the last wildcard, and a changed topic would delete the backlog. */
-    private Source keepPattern(SessionGuard guard, Source asked, SubscriptionDefinition existing) {
-        String kept = existing.topic();
-        if (kept.equals(asked.name()) || !ActiveMqName.patternOf(kept).equals(ActiveMqName.patternOf(asked.name())))
-            return asked;
-        requireConsume(guard, kept);
-        String problem = "is subscribed to '" + kept + "', not '" + asked.name()
-                + "' (names=activemq reads a final '>' as '#'); to change that, consume its backlog as before, and run: "
-                + existing.deleteCommand();
-        // the client has chosen the shards by the pattern that it asked for
-        boolean hasSameShards = !ownership.isSharded()
-                || ownership
-                        .routes()
-                        .readers(asked.kind(), kept)
-                        .equals(ownership.routes().readers(asked.kind(), asked.name()));
-        if (!destinations.names().isActiveMq() || !hasSameShards)
-            throw new ProtocolException(
-                    ErrorCode.SUBSCRIPTION_CONFLICT, "the durable " + existing.name() + " " + problem);
-        destinations.names().report(existing.terms().name(), problem);
-        return new Source(asked.kind(), kept, asked.selector(), existing.isPattern());
+        if (terms.asQueue()) return sourceOfQueue(guard, asked, terms.name(), existing);
+        String problem = destinations.names().isActiveMq() ? ActiveMqName.problemOfDurable(asked.name()) : null;
+        if (problem != null) destinations.names().report(asked.name(), problem);
+        return asked;
     }
 
     private Source sourceOfQueue(

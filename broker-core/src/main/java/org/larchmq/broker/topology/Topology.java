@@ -76,7 +76,7 @@ public final class Topology {
     }
 
     public SubscriptionQueues subscriptionQueues() {
-        return new SubscriptionQueues(ownership, namesakes, destinations);
+        return new SubscriptionQueues(namesakes, destinations);
     }
 
     Namesakes namesakes() {

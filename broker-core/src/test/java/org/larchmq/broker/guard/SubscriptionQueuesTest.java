@@ -92,19 +92,12 @@ class SubscriptionQueuesTest extends GuardFixture {
         assertThat(client.deliveries).hasSize(expected);
     }
 
-    @ParameterizedTest
-    @CsvSource({"news.>, news.#", "news.#, news.>"})
-    void otherFinalWildcardNeverDeletesABacklog(String first, String second) {
-        subscribe(first, AUDIT, "");
+    @Test
+    void durableSubscriptionKeepsItsWildcardAndIsReplacedByAnother() {
+        subscribe("news.>", AUDIT, "");
+        assertThat(log.lines()).singleElement().asString().contains("LMQ237", "subscribe to 'news.#'");
         restartWith(NameSyntax.LITERAL);
-        send(client, client.handle(TOPIC, "news.hr"));
-        assertThat(subscribe(second, AUDIT, "").text()).contains(first, "larchmq subscription delete");
-
-        restartWith(NameSyntax.ACTIVEMQ);
-        subscribe(second, AUDIT, "");
-        broker.advance(100);
-        assertThat(client.deliveries).hasSize(1);
-        assertThat(log.lines()).singleElement().asString().contains("LMQ237", "is subscribed to '" + first);
+        assertThat(subscribe("news.#", AUDIT, "").code()).isEqualTo(ErrorCode.OK);
     }
 
     @Test

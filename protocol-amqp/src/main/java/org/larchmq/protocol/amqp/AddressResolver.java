@@ -85,15 +85,11 @@ final class AddressResolver {
         return connection.endpoint().names() == NameSyntax.ACTIVEMQ && ActiveMqName.isTranslated(node.name());
     }
 
-    /** Applies {@code destinations.names} to the wildcards of a source. */
+    /** Applies {@code destinations.names} to the wildcards of a source that is not durable; see {@link ActiveMqName#problemOfDurable}. */
     Address patternOf(Address source) {
         if (connection.endpoint().names() != NameSyntax.ACTIVEMQ || source.kind() != DestinationKind.TOPIC)
             return source;
-        Address meant = Address.topic(ActiveMqName.patternOf(source.name()));
-        // a shard of release 0.3 would replace a durable subscription of the untranslated pattern
-        if (!meant.equals(source) && !session.supportsPositions())
-            throw new ProtocolException(ErrorCode.UNSUPPORTED, "ActiveMQ's wildcard '>'" + NEEDS_LEVEL_3);
-        return meant;
+        return Address.topic(ActiveMqName.patternOf(source.name()));
     }
 
     private void translate(NodeName node, Use use, Consumer<Address> resolved, Consumer<Answer.Refused> refused) {

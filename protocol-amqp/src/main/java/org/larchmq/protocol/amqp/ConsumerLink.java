@@ -115,7 +115,9 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                                 : SourceRequest.of(
                                         remote.getName(),
                                         source,
-                                        context.addresses().patternOf(address))));
+                                        SourceRequest.isDurable(source)
+                                                ? address
+                                                : context.addresses().patternOf(address))));
     }
 
     /** A standby consumer would silently get its share of the messages. */

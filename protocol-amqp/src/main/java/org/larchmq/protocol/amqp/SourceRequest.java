@@ -40,6 +40,10 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
     private static final UnsignedLong SELECTOR_CODE = UnsignedLong.valueOf(0x468C_0000_0004L);
     private static final UnsignedLong NO_LOCAL_CODE = UnsignedLong.valueOf(0x468C_0000_0003L);
 
+    static boolean isDurable(Source remote) {
+        return remote.getDurable() != null && remote.getDurable() != TerminusDurability.NONE;
+    }
+
     static SourceRequest of(String linkName, Source remote, Address address) {
         Symbol[] capabilities = remote.getCapabilities();
         boolean isTopic = address.kind().isTopic();
@@ -57,7 +61,7 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
             else continue; // JMS clients may ask for no-local on a queue, where it has no meaning
             applied.put(filter.getKey(), described);
         }
-        boolean durable = isTopic && remote.getDurable() != null && remote.getDurable() != TerminusDurability.NONE;
+        boolean durable = isTopic && isDurable(remote);
         boolean shared = isTopic && Capabilities.has(capabilities, Capabilities.SHARED);
         String name = durable || shared ? subscriptionName(linkName) : "";
         var terms = new ConsumerRequest.Terms(

@@ -26,10 +26,8 @@ class ActiveMqNamesLevelTest {
                 JMSContext context = new JmsConnectionFactory(
                                 "amqp://127.0.0.1:" + cluster.leader("main").protocolPort("amqp.port"))
                         .createContext()) {
-            List<Destination> sources = List.of(
-                    context.createQueue("Consumer.A.VirtualTopic.x"),
-                    context.createTopic("a::b"),
-                    context.createTopic("a.>"));
+            List<Destination> sources =
+                    List.of(context.createQueue("Consumer.A.VirtualTopic.x"), context.createTopic("a::b"));
             FeatureLevels.set(cluster, FeatureLevel.V2);
             for (Destination source : sources)
                 assertThatThrownBy(() -> context.createConsumer(source))

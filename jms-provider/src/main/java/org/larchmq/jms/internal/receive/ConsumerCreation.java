@@ -19,7 +19,7 @@ public final class ConsumerCreation {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerCreation.class);
     private static final int RESUME_VERSION = 5;
     private static final int WILDCARD_VERSION = 5;
-    public static final int AS_QUEUE_VERSION = 6;
+    private static final int AS_QUEUE_VERSION = 6;
 
     private final CreateConsumer frame;
     private final boolean resumes;

@@ -2,7 +2,6 @@ package org.larchmq.jms.internal.session;
 
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
-import org.larchmq.jms.internal.receive.ConsumerCreation;
 import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.ArtemisSelectors;
 import org.larchmq.message.NameSyntax;
@@ -64,6 +62,10 @@ final class DestinationNames {
         LarchDestination named = asked.from();
         if (isLiteral(named, named.kind().isTopic())) return asked;
         ActiveMqName meant = source(named, false, asked.noLocal());
+        if (!meant.isSubscription() && asked.isDurable()) {
+            warn(named.name(), ActiveMqName.problemOfDurable(named.name()));
+            return asked;
+        }
         if (!meant.isSubscription())
             return new ConsumerRequest(
                     destinationOf(meant), asked.selector(), asked.noLocal(), asked.kind(), asked.subscription());
@@ -73,20 +75,6 @@ final class DestinationNames {
                             + " unshared one; use createConsumer");
         return new ConsumerRequest(
                 destinationOf(meant), asked.selector(), false, ConsumerRequest.Kind.AS_QUEUE, meant.subscription());
-    }
-
-    /** An older broker would replace a durable subscription whose last wildcard is translated, and delete its backlog. */
-    static void checkBrokers(ConnectionCore connection, ConsumerRequest asked, ConsumerRequest resolved)
-            throws JMSException {
-        LarchDestination from = resolved.from();
-        if (!asked.isDurable() || asked.from().equals(from)) return;
-        List<String> readers = connection.shards().routes().readers(from.kind(), from.name());
-        for (ShardConnection shard : connection.shards().reachable(readers))
-            shard.link()
-                    .usable()
-                    .require(
-                            ConsumerCreation.AS_QUEUE_VERSION,
-                            "subscribing to '" + asked.from().name() + "' with names=activemq");
     }
 
     /** Only warns, because a translated selector would replace an existing durable subscription. */
@@ -117,12 +105,12 @@ final class DestinationNames {
     private boolean isLiteral(LarchDestination named, boolean maySubscribe) {
         if (named.kind().isTemporary()) return true;
         if (syntax == NameSyntax.ACTIVEMQ) return false;
-        String problem = ActiveMqName.problemOf(named.name(), maySubscribe);
-        if (problem != null && WARNED.size() < MAX_REMEMBERED && WARNED.add(named.name()))
-            LOG.warn(
-                    "LMQ657 The name '{}' is taken literally. If it was written for ActiveMQ, it {}",
-                    named.name(),
-                    problem);
+        warn(named.name(), ActiveMqName.problemOf(named.name(), maySubscribe));
         return true;
+    }
+
+    private static void warn(String name, @Nullable String problem) {
+        if (problem != null && WARNED.size() < MAX_REMEMBERED && WARNED.add(name))
+            LOG.warn("LMQ657 The name '{}' is taken literally. If it was written for ActiveMQ, it {}", name, problem);
     }
 }

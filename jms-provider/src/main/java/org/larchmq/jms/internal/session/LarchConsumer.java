@@ -37,7 +37,6 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
     static LarchConsumer open(SessionCore session, ConsumerRequest request) throws JMSException {
         session.connection().checkMayConsume(request.from());
         ConsumerRequest resolved = session.connection().names().resolve(request);
-        DestinationNames.checkBrokers(session.connection(), request, resolved);
         LarchConsumer made = new LarchConsumer(session, ConsumerAttachments.open(session, resolved), request);
         session.consumers().add(made);
         if (session.isClosed()) made.markClosed();

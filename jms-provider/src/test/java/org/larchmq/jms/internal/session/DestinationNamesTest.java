@@ -24,8 +24,6 @@ class DestinationNamesTest {
             Session session = connection.createSession();
             assertThatThrownBy(() -> session.createConsumer(session.createQueue("a::b")))
                     .hasMessageContainingAll("'a::b'", "upgrade the broker");
-            assertThatThrownBy(() -> session.createSharedDurableConsumer(session.createTopic("a.>"), "all"))
-                    .hasMessageContainingAll("'a.>'", "upgrade the broker");
 
             session.createConsumer(session.createQueue("a::a"));
             assertThat(Frames.CreateConsumer.decode(
