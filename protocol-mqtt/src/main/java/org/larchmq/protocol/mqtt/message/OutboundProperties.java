@@ -53,9 +53,11 @@ final class OutboundProperties {
         boolean isJson = MessageParts.hasValues(stored.bodyType());
         if (isJson) type = "application/json";
         else if (stored.bodyType() == MessageLayout.BODY_OBJECT) type = SharedProperties.JAVA_OBJECT;
-        // a Java string may have unpaired surrogates
+        // a Java string may have unpaired surrogates, at which a validating subscriber would disconnect on every
+        // redelivery
         boolean isText = stored.bodyType() == MessageLayout.BODY_TEXT
-                && (isStreamed || ByteBufUtil.isText(Unpooled.wrappedBuffer(stored.body()), UTF_8));
+                && !isStreamed
+                && ByteBufUtil.isText(Unpooled.wrappedBuffer(stored.body()), UTF_8);
         List<PublishProperties.User> user = new ArrayList<>(0);
         add(user, "JMSType", stored.type());
         properties.forEach((name, value) -> add(user, name, TextProperties.textOf(value)));

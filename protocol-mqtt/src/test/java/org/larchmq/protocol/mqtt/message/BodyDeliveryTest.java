@@ -102,6 +102,16 @@ class BodyDeliveryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_500_000})
+    void textWithAnUnpairedSurrogateIsNotMarkedAsUtf8(int length) {
+        try (MqttTestClient client = subscriber("surrogate");
+                JMSContext jms = jms("")) {
+            jms.createProducer().send(jms.createTopic("surrogate"), "a".repeat(length) + "\ud800");
+            assertThat(client.take().number(MqttTestProperty.PAYLOAD_FORMAT)).isNull();
+        }
+    }
+
     /** The body exceeds the socket's buffers, and the answers exceed the output's queue. */
     @Test
     void answersWaitBehindAStreamedBody() throws IOException {
