@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.protocol.mqtt.MqttTestClient.Publication;
 import org.larchmq.tls.SelfSigned;
 import org.slf4j.LoggerFactory;
@@ -192,13 +193,16 @@ class WebSocketTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {15_000, 150_000})
-    void longTextIsATextMessage(int repeats) throws Exception {
-        String destination = "destination:/queue/web.text" + repeats;
-        String body = "\n\n" + "€aé🌲".repeat(repeats) + "\0";
-        try (WebSocketClient client = connect()) {
-            client.send("SEND\n" + destination + body + "SUBSCRIBE\n" + destination + "\n\n\0");
-            assertThat(client.text().endsWith(body)).isTrue();
+    @ValueSource(ints = {100, 1_500_000})
+    void textWithAnUnpairedSurrogateArrivesUnchanged(int length) throws Exception {
+        String queue = "web.text" + length;
+        String valid = "a".repeat(length);
+        try (JMSContext jms = new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port()).createContext();
+                WebSocketClient client = connect()) {
+            jms.createProducer().send(jms.createQueue(queue), valid + "\ud800");
+            client.send("SUBSCRIBE\nid:1\ndestination:/queue/" + queue + "\n\n\0");
+            String frame = new String((byte[]) client.next(), ISO_8859_1);
+            assertThat(frame.endsWith("\n\n" + valid + "\355\240\200\0")).isTrue();
         }
     }
 

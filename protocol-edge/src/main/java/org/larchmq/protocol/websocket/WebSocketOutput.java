@@ -32,7 +32,6 @@ final class WebSocketOutput {
 
     private final Channel channel;
     private boolean isInMessage;
-    private @Nullable StreamedText text;
     private int unsentPongs;
     private byte @Nullable [] latestPing;
     private @Nullable ByteBuffer closePayload;
@@ -48,14 +47,11 @@ final class WebSocketOutput {
             int opcode = CONTINUATION;
             if (!isInMessage) opcode = isText && new Utf8Check().accepts(bytes, isLast) ? TEXT : BINARY;
             isInMessage = !isLast;
-            if (opcode == TEXT && !isLast) text = new StreamedText();
-            ByteBuf payload = text == null ? bytes : text.next(bytes, isLast);
-            if (isLast) text = null;
-            while (payload.readableBytes() > FRAGMENT_BYTES) {
-                write(opcode, payload.readSlice(FRAGMENT_BYTES));
+            while (bytes.readableBytes() > FRAGMENT_BYTES) {
+                write(opcode, bytes.readSlice(FRAGMENT_BYTES));
                 opcode = CONTINUATION;
             }
-            write(isLast ? FINAL | opcode : opcode, payload);
+            write(isLast ? FINAL | opcode : opcode, bytes);
         } finally {
             bytes.release();
         }

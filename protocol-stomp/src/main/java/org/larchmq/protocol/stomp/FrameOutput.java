@@ -64,13 +64,12 @@ final class FrameOutput {
     }
 
     void write(ByteBuffer frame) {
-        writePart(frame, true, true);
+        writePart(frame, true);
     }
 
-    /** @param isText whether the body is stored as text; a frame of one part is judged by its bytes instead */
-    void writePart(ByteBuffer part, boolean isText, boolean isLast) {
+    void writePart(ByteBuffer part, boolean isLast) {
         if (connection.isWebSocket())
-            connection.writePart(allocate(part.remaining()).writeBytes(part), isText || isLast, isLast);
+            connection.writePart(allocate(part.remaining()).writeBytes(part), isLast, isLast);
         else writes.add(part);
         isInFrame = !isLast;
     }

@@ -144,7 +144,7 @@ final class Subscription implements EdgeConsumer.Listener {
             heldMessages++;
             heldBytes += sizeBytes;
         }
-        context.out().writePart(first, message.isText(), message.bytesLeft() == 0);
+        context.out().writePart(first, message.bytesLeft() == 0);
         body.retain();
         retained = body;
         writeRest(message, body, delivery);
@@ -171,7 +171,7 @@ final class Subscription implements EdgeConsumer.Listener {
             if (!context.out().hasRoom(resume) || !body.isReady(resume)) return;
             try {
                 ByteBuffer chunk = message.nextChunk();
-                context.out().writePart(chunk, message.isText(), message.bytesLeft() == 0);
+                context.out().writePart(chunk, message.bytesLeft() == 0);
             } catch (ProtocolException e) { // STOMP cannot abort a frame
                 delivery.fail(OnReturn.causedBy(String.valueOf(e.getMessage())));
                 context.connection().fatal(e.code(), String.valueOf(e.getMessage()));

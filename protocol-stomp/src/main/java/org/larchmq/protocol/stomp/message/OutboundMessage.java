@@ -41,7 +41,6 @@ public final class OutboundMessage {
             int deliveryCount) {}
 
     private final ByteBuffer head;
-    private final boolean isText;
     private final Supplier<ByteBuffer> parts;
     private ByteBuffer part = ByteBuffer.allocate(0);
     private long bodyBytesLeft;
@@ -54,7 +53,6 @@ public final class OutboundMessage {
             Envelope envelope,
             Destinations destinations,
             StompVersion version) {
-        isText = isText(message);
         if (!canStream(message)) {
             boolean isMap = message.bodyType() == MessageLayout.BODY_MAP;
             bodyBytesLeft = JsonBody.sizeBytes(message.body(), isMap);
@@ -77,14 +75,6 @@ public final class OutboundMessage {
     /** Whether the body is delivered as it is stored. Otherwise it must be loaded whole. */
     public static boolean canStream(MessageReader message) {
         return !MessageParts.hasValues(message.bodyType());
-    }
-
-    public boolean isText() {
-        return isText;
-    }
-
-    private static boolean isText(MessageReader message) {
-        return !canStream(message) || message.bodyType() == MessageLayout.BODY_TEXT;
     }
 
     private static void addHeaders(
@@ -117,7 +107,7 @@ public final class OutboundMessage {
         String type = take(properties, SharedProperties.CONTENT_TYPE, Headers.CONTENT_TYPE);
         String encoding = take(properties, SharedProperties.CONTENT_ENCODING, Headers.CONTENT_ENCODING);
         boolean isJson = !canStream(message);
-        boolean isText = isText(message);
+        boolean isText = isJson || message.bodyType() == MessageLayout.BODY_TEXT;
         if (isJson) type = "application/json";
         else if (message.bodyType() == MessageLayout.BODY_OBJECT) type = SharedProperties.JAVA_OBJECT;
         else if (isText && type != null) type = ContentTypes.inUtf8(type);
