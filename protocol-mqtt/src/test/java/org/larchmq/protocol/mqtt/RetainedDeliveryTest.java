@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.protocol.mqtt.MqttTestPacket.Type;
 import org.larchmq.protocol.mqtt.session.RetainedWrites;
@@ -87,6 +88,50 @@ class RetainedDeliveryTest extends MqttFixture {
         client.ack(first);
         expect(client, "bR 1 2 3 aR bR 3R dR");
         expectNoMore(client);
+    }
+
+    /** The smaller window of the second connection keeps redeliveries waiting until after the SUBSCRIBE. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "2, true"})
+    void subscribingAgainDoesNotLetLiveMessagesOvertakeRedeliveries(int qos, boolean restarts) {
+        List<MqttTestPacket> unanswered = interruptReplay(qos);
+        if (restarts) restart();
+        MqttTestClient client = resumeAndSubscribe(qos);
+        for (MqttTestPacket original : unanswered)
+            assertThat(client.take())
+                    .returns(original.text(), MqttTestPacket::text)
+                    .returns(original.id(), MqttTestPacket::id)
+                    .returns(true, MqttTestPacket::duplicate);
+        expect(client, "live aR bR cR dR");
+        expectNoMore(client);
+    }
+
+    @Test
+    void aReplacedRedeliveryDoesNotHoldUpTheNextReplay() {
+        interruptReplay(1);
+        retain(name + "/b", "new");
+        MqttTestClient client = resumeAndSubscribe(1);
+        expect(client, "aR cR dR live new aR newR cR dR");
+        expectNoMore(client);
+    }
+
+    /** Leaves three of four values unanswered, and a live message behind them. */
+    private List<MqttTestPacket> interruptReplay(int qos) {
+        for (String text : List.of("a", "b", "c", "d")) retain(name + "/" + text, text);
+        MqttTestClient client = connect(v5(name).persistent().with(MqttTestProperty.RECEIVE_MAXIMUM.of(3)));
+        client.subscribe(name + "/#", qos);
+        List<MqttTestPacket> unanswered = List.of(client.receive(), client.receive(), client.receive());
+        client.disconnect();
+        publisher().publish(name + "/c", "live", qos);
+        long published = System.currentTimeMillis();
+        await("the clock has advanced", () -> System.currentTimeMillis() > published);
+        return unanswered;
+    }
+
+    private MqttTestClient resumeAndSubscribe(int qos) {
+        MqttTestClient client = connect(v5(name).persistent().with(MqttTestProperty.RECEIVE_MAXIMUM.of(1)));
+        client.subscribe(name + "/#", qos);
+        return client;
     }
 
     @Test

@@ -50,6 +50,7 @@ final class RetainedReplay {
     private final SessionFilter filter;
     private final RetainedMessages.Cursor cursor;
     private final String resumedAfter;
+    private final long subscribedMillis;
     /** The topics from the first unacknowledged one on, each with whether it is acknowledged. */
     private final Map<String, Boolean> offered = new LinkedHashMap<>();
     /** When each deferred value was published, by topic. */
@@ -64,6 +65,7 @@ final class RetainedReplay {
     private long caughtUpMillis;
 
     private boolean isScheduled;
+    private boolean isSuperseded;
     private boolean isCancelled;
 
     RetainedReplay(FlowContext context, Subscription subscription, SessionFilter filter) {
@@ -72,7 +74,8 @@ final class RetainedReplay {
         this.filter = filter;
         this.cursor = context.services().retained().match(filter.topics().filter());
         this.resumedAfter = requireNonNull(filter.retainedAfter());
-        this.caughtUpMillis = filter.subscribedMillis();
+        this.subscribedMillis = filter.subscribedMillis();
+        this.caughtUpMillis = subscribedMillis;
         this.lastAwaitedWrite = context.services().retainedWrites().lastNumber();
         this.phase = findAwaitedWrite() == null ? Phase.BACKLOG : Phase.STARTING;
     }
@@ -132,6 +135,15 @@ final class RetainedReplay {
         if (hasDeferred() && deferred.remove(topic, publishedMillis)) noteProgress(false);
     }
 
+    /** The filter's progress now belongs to a later SUBSCRIBE. This replay goes on only while it may have redeliveries. */
+    void supersede() {
+        isSuperseded = true;
+    }
+
+    boolean canBeReplaced() {
+        return isSuperseded && (phase == Phase.LIVE || !subscription.hasInterrupted());
+    }
+
     void cancel() {
         isCancelled = true;
     }
@@ -163,7 +175,7 @@ final class RetainedReplay {
     }
 
     private void sendSome() {
-        for (int i = 0; i < MESSAGES_PER_TASK; i++) {
+        for (int i = 0; i < MESSAGES_PER_TASK && !canBeReplaced(); i++) {
             if (!subscription.canOffer()) return;
             if (!context.connection().isWritable()) {
                 context.edge().whenWritable(resume);
@@ -192,7 +204,7 @@ final class RetainedReplay {
         String topic = found.topic();
         if (!topic.equals(retained.topic())) throw ProtocolException.malformed("it names another topic");
         long millis = retained.publishedMillis();
-        boolean mayArriveLive = missedMillis == null ? millis >= filter.subscribedMillis() : millis != missedMillis;
+        boolean mayArriveLive = missedMillis == null ? millis >= subscribedMillis : millis != missedMillis;
         if (mayArriveLive) deferred.put(topic, millis);
         else if (missedMillis != null || topic.compareTo(resumedAfter) > 0) offer(retained, found.message().length);
     }
@@ -223,7 +235,7 @@ final class RetainedReplay {
 
     /** @param mustNotRepeat otherwise the progress is saved at the end, or when the client disconnects */
     private void noteProgress(boolean mustNotRepeat) {
-        if (isCancelled || filter.retainedAfter() == null) return;
+        if (isCancelled || isSuperseded || filter.retainedAfter() == null) return;
         for (var entries = offered.entrySet().iterator(); entries.hasNext(); entries.remove()) {
             Map.Entry<String, Boolean> oldest = entries.next();
             if (!oldest.getValue()) break;

@@ -62,7 +62,7 @@ final class Subscription implements EdgeConsumer.Listener {
     void start() {
         if (isRunning) return;
         isRunning = true;
-        if (filter.retainedAfter() != null) replay = new RetainedReplay(context, this, filter);
+        if (replay == null && filter.retainedAfter() != null) replay = new RetainedReplay(context, this, filter);
         resume();
     }
 
@@ -73,8 +73,22 @@ final class Subscription implements EdgeConsumer.Listener {
         replay = null;
     }
 
+    /** Like {@link #stop}, but the current replay then finishes its redeliveries, so that the backlog does not overtake them. */
+    void stopForNewReplay() {
+        isRunning = false;
+        if (replay != null) replay.supersede();
+    }
+
+    boolean hasInterrupted() {
+        return deliveries.exchanges().hasInterrupted(filter.text());
+    }
+
     void resume() {
         if (!isRunning) return;
+        if (replay != null && replay.canBeReplaced()) {
+            replay.cancel();
+            replay = new RetainedReplay(context, this, filter);
+        }
         if (replay != null && replay.hasTurn()) {
             replay.resume();
             return;
@@ -82,8 +96,7 @@ final class Subscription implements EdgeConsumer.Listener {
         requireNonNull(consumer).setCredit(maxHeld - held);
         if (held >= maxHeld) return;
         if (replay != null && replay.awaitsBacklog()) consumer.drain(replay::caughtUp);
-        else if ((replay != null && replay.hasDeferred())
-                || deliveries.exchanges().hasInterrupted(filter.text())) lookForEnd(consumer);
+        else if ((replay != null && replay.hasDeferred()) || hasInterrupted()) lookForEnd(consumer);
     }
 
     /** Every delivery sets the credit anew, so this drain completes only when the subscription delivers nothing for now. */

@@ -331,7 +331,7 @@ final class Subscriptions {
         filter.options(request.options(filter.topics()));
         if (isNew) filter.retainedAfter(null);
         if (!request.wantsRetained(isNew) || !RetainedReplay.mayBeNeeded(context.services(), filter.topics())) return;
-        requireNonNull(open.get(filter.text())).stop();
+        requireNonNull(open.get(filter.text())).stopForNewReplay();
         filter.requestRetained(request.timeMillis);
     }
 
