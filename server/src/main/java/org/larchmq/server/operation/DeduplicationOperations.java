@@ -76,7 +76,7 @@ public final class DeduplicationOperations {
         }
     }
 
-    /** Like {@link #checkPart}, for a part that stands alone. */
+    /** Like {@link #checkPart}, for a complete list of IDs. */
     public static void checkWhole(int sizeBytes) {
         checkPart(sizeBytes / DeduplicationWindows.ID_BYTES, 0, sizeBytes);
     }
