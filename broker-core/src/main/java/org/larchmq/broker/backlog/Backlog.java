@@ -9,6 +9,7 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.SubscriptionSweep;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.session.CreditRequest;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
@@ -190,15 +191,24 @@ public final class Backlog {
         return (long) message.size() + (message.isLarge() ? LargeBody.bodyBytes(message.buffer(), message.at()) : 0);
     }
 
-    /** Whether a subscription stays within its limits with one more message. Unswept messages count. */
-    boolean fits(Subscription subscription, MessageRef message) {
+    /**
+     * Whether a subscription stays within its limits with one more message. Unswept messages count. As in {@link Trim}, those of MQTT
+     * that are in flight count only behind one that waits.
+     */
+    boolean fits(Subscription subscription, MessageRef message, boolean isInFlight) {
         sweep();
         catchUp();
         long count = 0;
-        for (LaneMeter meter : meters) count += meter.cursor(subscription).unsettled(meter.end());
-        return count == 0
-                || (count < limits.messagesOf(subscription)
-                        && bytesOf(subscription) + sizeOf(message) <= limits.bytes());
+        long size = sizeOf(message);
+        boolean isCounted = !isInFlight || !subscription.isMqtt();
+        for (LaneMeter meter : meters) {
+            long first = meter.firstDroppableFrom(subscription, 0);
+            long end = meter.selectedEnd(dispatcher.sweepOf(subscription));
+            count += LaneMeter.count(meter.cursor(subscription), first, meter.end());
+            if (first < end) size += meter.bytes(subscription, first, end);
+            isCounted |= first < meter.end() && meter.priority() == message.priority();
+        }
+        return !isCounted || count == 0 || (count < limits.messagesOf(subscription.isMqtt()) && size <= limits.bytes());
     }
 
     /** The size of the largest backlog among the subscriptions that drop messages, if there is a {@code limit.bytes}. */
@@ -209,7 +219,7 @@ public final class Backlog {
 
     /** The subscriptions that drop their oldest messages at a limit. */
     public Stream<Subscription> dropping() {
-        return destination.subscriptions().stream().filter(limits::drops);
+        return destination.subscriptions().stream().filter(each -> limits.drops(each.isMqtt()));
     }
 
     /** Says why {@link #admit} has refused a message. */
@@ -311,7 +321,7 @@ public final class Backlog {
         Subscription byBytes = null;
         Subscription byAge = null;
         for (Subscription subscription : destination.subscriptions()) {
-            if (stopsSenders() && limits.drops(subscription)) {
+            if (stopsSenders() && limits.drops(subscription.isMqtt())) {
                 messages = Math.max(messages, destination.delayedMessages());
                 continue;
             }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
@@ -92,9 +93,16 @@ public final class Backlogs {
 
     /** @throws ProtocolException LIMIT_REACHED if one more message would make the subscription drop messages */
     public void requireCapacity(Subscription subscription, MessageRef message) {
+        requireCapacity(subscription, message, false);
+    }
+
+    /** @param isInFlight whether the message will be flagged as possibly delivered */
+    public void requireCapacity(Subscription subscription, MessageRef message, boolean isInFlight) {
         Backlog backlog =
                 subscription.isMqtt() ? evenWithoutLimits(subscription.destination()) : of(subscription.destination());
-        if (backlog == null || !backlog.limits().drops(subscription) || backlog.fits(subscription, message)) return;
+        if (backlog == null
+                || !backlog.limits().drops(subscription.isMqtt())
+                || backlog.fits(subscription, message, isInFlight)) return;
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
                 "subscription '" + subscription.terms().name() + "' of " + subscription.destination()
@@ -136,7 +144,7 @@ public final class Backlogs {
     private Backlog evenWithoutLimits(Destination destination) {
         Backlog backlog = of(destination);
         if (backlog != null) return backlog;
-        return new Backlog(this, shard, dispatcher, destination, BacklogLimits.of(destination, policy));
+        return new Backlog(this, shard, dispatcher, destination, policy.backlogLimits(destination));
     }
 
     /** Returns the limited backlogs that a destination's messages add to: its own, and those of matching patterns. */
@@ -155,7 +163,7 @@ public final class Backlogs {
             known.keySet().removeIf(this::isGone);
             sizeOfNextCleaning = Math.max(FEW, 2 * known.size());
         }
-        BacklogLimits limits = BacklogLimits.of(destination, policy);
+        BacklogLimits limits = policy.backlogLimits(destination);
         return known.compute(destination, (same, before) -> {
             if (before != null && before.limits().equals(limits)) return before;
             return limits.hasAny() ? new Backlog(this, shard, dispatcher, destination, limits) : null;

@@ -75,6 +75,18 @@ final class LaneMeter {
         return new WaitingMessage(subscription, lane.priority(), queueOffset, inMemory);
     }
 
+    /** Skips the settled messages, and those of MQTT that are in flight, which they stay while their client is away. */
+    long firstDroppableFrom(Subscription subscription, long queueOffset) {
+        Cursor cursor = cursor(subscription);
+        return subscription.isMqtt()
+                ? cursor.firstUndeliveredFrom(queueOffset)
+                : cursor.firstUnsettledFrom(queueOffset);
+    }
+
+    int priority() {
+        return lane.priority();
+    }
+
     /** Returns the place after the last message, committed or not. */
     long end() {
         return inMemory ? lane.inMemory().endOffset() : lane.logged().endOffset();

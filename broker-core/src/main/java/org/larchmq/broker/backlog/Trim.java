@@ -8,7 +8,7 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.delivery.SubscriptionSweep;
 import org.larchmq.broker.session.TraceEvent;
-import org.larchmq.broker.state.Cursor;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.state.Subscription;
 
 /**
@@ -44,8 +44,8 @@ final class Trim {
     Map<Subscription, Integer> run() {
         for (Subscription subscription : backlog.destination().subscriptions()) {
             if (isSpent()) break;
-            if (limits.drops(subscription)
-                    && (!onlyCounts() || subscription.unsettled() > limits.messagesOf(subscription)))
+            if (limits.drops(subscription.isMqtt())
+                    && (!onlyCounts() || subscription.unsettled() > limits.messagesOf(subscription.isMqtt())))
                 trim(subscription);
         }
         settling.write();
@@ -68,7 +68,7 @@ final class Trim {
         long[] ends = meters.stream()
                 .mapToLong(meter -> Math.min(meter.visibleEnd(), meter.selectedEnd(sweep)))
                 .toArray();
-        long maxMessages = limits.messagesOf(subscription);
+        long maxMessages = limits.messagesOf(subscription.isMqtt());
         while (!isSpent()) {
             int occupiedLanes = 0;
             int lastOccupied = 0;
@@ -131,14 +131,11 @@ final class Trim {
     }
 
     private long nextFree(Subscription subscription, LaneMeter meter, long from) {
-        Cursor cursor = meter.cursor(subscription);
-        long next = cursor.firstUnsettledFrom(from);
+        long next = meter.firstDroppableFrom(subscription, from);
         WaitingMessage lane = meter.place(subscription, next);
         while (next < meter.visibleEnd()
-                && (!dispatcher.isAvailable(subscription, lane.priority(), next, lane.inMemory())
-                        // in MQTT, a message stays in flight while its client is away
-                        || (subscription.isMqtt() && cursor.deliveryCount(next) > 1))) {
-            next = cursor.firstUnsettledFrom(next + 1);
+                && !dispatcher.isAvailable(subscription, lane.priority(), next, lane.inMemory())) {
+            next = meter.firstDroppableFrom(subscription, next + 1);
         }
         return next;
     }

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationRules;
@@ -91,6 +92,15 @@ public final class DestinationPolicy {
         Map<DestinationSetting<?>, Object> values = remembered.get(destination);
         if (values == null) values = remember(destination);
         return (T) values.get(setting);
+    }
+
+    public BacklogLimits backlogLimits(Destination destination) {
+        return BacklogLimits.of(destination.isTopic(), new BacklogLimits.Settings() {
+            @Override
+            public <T> T get(DestinationSetting<T> setting) {
+                return of(destination, setting);
+            }
+        });
     }
 
     /** The value of a setting for a destination that need not exist here. */

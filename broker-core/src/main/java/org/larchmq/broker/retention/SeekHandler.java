@@ -27,6 +27,7 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.session.SeekRequest.Result;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
@@ -286,11 +287,16 @@ public final class SeekHandler {
         /** Estimates the backlog's size from the average retained message. */
         private List<String> limitWarnings(long replayed, List<Long> queueOffsets) {
             long messages = subscription.unsettled() + replayed;
-            List<String> warnings = new ArrayList<>();
-            warnAt(DestinationSettings.LIMIT_MESSAGES, messages, warnings);
-            warnAt(DestinationSettings.LIMIT_BYTES, messages * (retention.bytes() / retention.messages()), warnings);
-            warnAt(DestinationSettings.LIMIT_AGE, ageMillis(queueOffsets), warnings);
-            return List.copyOf(warnings);
+            BacklogLimits limits = policy.backlogLimits(subscription.destination());
+            boolean isMqtt = subscription.isMqtt();
+            List<DestinationSetting<Long>> reached = new ArrayList<>();
+            if (messages >= limits.messagesOf(isMqtt)) reached.add(limits.messageSetting(isMqtt));
+            if (messages * (retention.bytes() / retention.messages()) >= limits.bytes())
+                reached.add(DestinationSettings.LIMIT_BYTES);
+            if (ageMillis(queueOffsets) >= limits.ageMillis()) reached.add(DestinationSettings.LIMIT_AGE);
+            return reached.stream()
+                    .map(limit -> "the backlog reaches " + limit.name() + effectOf(limits))
+                    .toList();
         }
 
         private long ageMillis(List<Long> queueOffsets) {
@@ -304,16 +310,12 @@ public final class SeekHandler {
             return age;
         }
 
-        private void warnAt(DestinationSetting<Long> limit, long value, List<String> warnings) {
-            Destination destination = subscription.destination();
-            if (value < policy.of(destination, limit)) return;
-            boolean drops = destination.isTopic()
-                    && policy.of(destination, DestinationSettings.WHEN_FULL)
-                            == DestinationSettings.WhenFull.DROP_OLDEST;
-            warnings.add("the backlog reaches " + limit.name()
-                    + (drops
-                            ? ", so its oldest messages are dropped"
-                            : ", so producers are refused until it has drained"));
+        private String effectOf(BacklogLimits limits) {
+            if (!limits.drops(subscription.isMqtt())) return ", so producers are refused until it has drained";
+            // replayed messages count as delivered before, which in MQTT means in flight
+            return subscription.isMqtt()
+                    ? "; it keeps the replayed messages, but drops the oldest of those that wait behind them beyond that limit"
+                    : ", so its oldest messages are dropped";
         }
     }
 }

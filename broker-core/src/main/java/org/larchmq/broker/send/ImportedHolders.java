@@ -21,6 +21,7 @@ import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.RetentionEntry.RetentionStarted;
 import org.larchmq.broker.journal.RetentionEntry.RetentionTrimmed;
+import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.ImportedMessage;
@@ -59,15 +60,23 @@ final class ImportedHolders {
     Map<Destination, Set<Subscription>> recipients(ImportedMessage message) {
         Map<Destination, Set<Subscription>> byTopic = new LinkedHashMap<>();
         for (SubscriptionRef named : message.subscriptions()) {
-            Subscription found =
-                    resolve(new MessageSource(true, message.name(), named.name(), named.clientId(), false));
+            Subscription found = resolve(message, named);
             byTopic.computeIfAbsent(found.destination(), topic -> new LinkedHashSet<>())
                     .add(found);
         }
         return byTopic;
     }
 
-    private Subscription resolve(MessageSource source) {
+    /** Returns the recipients to whose clients the message may have been sent. */
+    Set<Subscription> inFlight(ImportedMessage message) {
+        Set<Subscription> found = new LinkedHashSet<>();
+        for (SubscriptionRef named : message.subscriptions())
+            if (named.isInFlight()) found.add(resolve(message, named));
+        return found;
+    }
+
+    private Subscription resolve(ImportedMessage message, SubscriptionRef named) {
+        var source = new MessageSource(true, message.name(), named.name(), named.clientId(), false);
         try {
             return MessageSources.resolve(state, source);
         } catch (ProtocolException e) {
@@ -129,8 +138,11 @@ final class ImportedHolders {
         } else {
             append(holder, message, entry(holder, message, content));
         }
+        Set<Subscription> inFlight = inFlight(message);
         for (Subscription each : holder.subscriptions()) {
             if (!pending.contains(each)) settle(each, priority, queueOffset);
+            else if (inFlight.contains(each))
+                Returned.appendTo(shard.journal(), each.id(), priority, OffsetRanges.of(queueOffset), false);
         }
         releaseUnlessRetained(holder, message, queueOffset);
     }

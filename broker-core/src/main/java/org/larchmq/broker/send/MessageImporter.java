@@ -172,9 +172,10 @@ public final class MessageImporter {
             if (shard.state().nextQueueOffset(target.id(), content.priority()) > queueOffset)
                 holders.releaseUnlessRetained(target, message, queueOffset);
         } else {
+            Set<Subscription> inFlight = holders.inFlight(message);
             recipients.forEach((topic, pending) -> {
                 sends.admission.applyPersistence(topic, content);
-                pending.forEach(subscription -> backlogs.requireCapacity(subscription, content));
+                pending.forEach(each -> backlogs.requireCapacity(each, content, inFlight.contains(each)));
                 admit(backlogs.of(topic), client, content);
             });
             recipients.forEach(this::renumberForGroups);

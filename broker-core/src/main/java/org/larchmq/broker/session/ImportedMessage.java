@@ -44,8 +44,15 @@ public record ImportedMessage(
         return consumed || !subscriptions.isEmpty();
     }
 
-    /** @param clientId may be absent if the name is unique on the topic */
-    public record SubscriptionRef(String name, Optional<String> clientId) {}
+    /**
+     * @param clientId   may be absent if the name is unique on the topic
+     * @param isInFlight whether the message may have been sent to the subscription's client
+     */
+    public record SubscriptionRef(String name, Optional<String> clientId, boolean isInFlight) {
+        public SubscriptionRef(String name, Optional<String> clientId) {
+            this(name, clientId, false);
+        }
+    }
 
     /**
      * The outcome of a batch.

@@ -54,6 +54,13 @@ public final class Cursor {
         return settledAbove.isEmpty() ? from : settledAbove.firstAbsentFrom(from);
     }
 
+    /** The first offset at or above one that is not settled, and surely was never delivered. */
+    public long firstUndeliveredFrom(long queueOffset) {
+        long next = firstUnsettledFrom(Math.max(queueOffset, flaggedBelow));
+        while (deliveryCount(next) > 1) next = firstUnsettledFrom(maybeDelivered.firstAbsentFrom(next + 1));
+        return next;
+    }
+
     /** The first offset at or above one that is settled; {@link Long#MAX_VALUE} when there is none. */
     long firstSettledFrom(long queueOffset) {
         if (queueOffset < lowWater) return queueOffset;

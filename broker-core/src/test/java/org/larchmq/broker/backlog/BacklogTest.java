@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.SimulatedBroker;

@@ -6,7 +6,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.MqttTerms;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.MqttDevices;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -79,6 +81,24 @@ class MqttBacklogTest extends MqttDevices {
         assertThat(tryPublish(producer, "a", new Draft())).isEqualTo(ErrorCode.LIMIT_REACHED);
         pass(5_000);
         assertThat(drain(subscribe("d", "a", 0))).containsExactly(1L, 2L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mqtt.maxQueued,2", "limit.messages,2", "limit.bytes,25KiB"})
+    void aSeekWarnsOfWhatTheLimitDoes(String limit, String value) {
+        set("retention.time", "1d");
+        set(limit, value);
+        publish(producer, "a", 4, new Draft().bodyBytes(10_000));
+        subscribe("d", "a", 0).disconnect();
+        var source = MessageSource.subscription("a", MqttTerms.name("a"));
+        var request = new SeekRequest(source, new SeekRequest.Beginning(), false, false);
+
+        var result = broker.administer(admin -> admin.seek(request));
+
+        publish(producer, "a", 3, new Draft().bodyBytes(10_000));
+        pass(2_000);
+        assertThat(drain(subscribe("d", "a", 0))).containsExactly(1L, 2L, 3L, 4L, 6L, 7L);
+        assertThat(result.warnings()).singleElement().asString().contains(limit, "keeps the replayed messages");
     }
 
     @Test

@@ -68,6 +68,12 @@ final class ImportCommand implements Callable<Integer> {
             description = "Only check the file against the broker's limits, or compare with RocketMQ.")
     private boolean dryRun;
 
+    @Option(
+            names = "--trust-client-ids",
+            description =
+                    "Give MQTT backlogs whose sessions are not in the file to the sessions with their client ids.")
+    private boolean trustsClientIds;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         String nameServer = rocketMq.nameServer().orElse(null);
@@ -76,6 +82,7 @@ final class ImportCommand implements Callable<Integer> {
             throw new CommandException(ExitCodes.USAGE, "give either a FILE or --from-rocketmq");
         if (destination != null || !firstLine.equals("1"))
             throw new CommandException(ExitCodes.USAGE, "--to and --from-line apply only to a FILE");
+        if (trustsClientIds) throw new CommandException(ExitCodes.USAGE, "--trust-client-ids applies only to a FILE");
         return new RocketMqImportRunner(
                         nameServer, rocketMq, dryRun, spec.commandLine().getErr())
                 .run(broker.client(), output, spec.commandLine().getOut());
@@ -94,7 +101,7 @@ final class ImportCommand implements Callable<Integer> {
                 spec.commandLine().getErr().println(Tables.printable(notice));
             };
             // a real import goes on up to a limit, since consumers may make room meanwhile
-            FileImport.Validation checked = importer.validate(dryRun, notices);
+            FileImport.Validation checked = importer.validate(dryRun, trustsClientIds, notices);
             if (checked.invalid() > 0) {
                 throw new CommandException(
                         ExitCodes.USAGE,

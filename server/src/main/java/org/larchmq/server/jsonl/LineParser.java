@@ -31,10 +31,14 @@ import org.larchmq.wire.Protocol;
 /** Validates a line and encodes its message. The command checks a file with it, and the broker checks each request. */
 @NullMarked
 public final class LineParser {
+    /** The fields that concern one subscription, in a line or in an item of its {@code subscriptions}. */
+    public static final List<String> SUBSCRIPTION_FIELDS = List.of("subscription", "clientId", "inFlight");
+
     private static final List<String> FIELDS = List.of(
             "destination",
             "subscription",
             "clientId",
+            "inFlight",
             "subscriptions",
             "consumed",
             "retained",
@@ -264,8 +268,10 @@ public final class LineParser {
     private static List<SubscriptionRef> subscriptions(LineFields fields) {
         List<SubscriptionRef> all = new ArrayList<>();
         subscription(fields).ifPresent(all::add);
+        if (all.isEmpty() && fields.get("inFlight") != null)
+            throw LineFields.mustBe("inFlight", "left out without a 'subscription'");
         for (Map<String, Object> each : fields.objects("subscriptions")) {
-            all.add(subscription(new LineFields(each, List.of("subscription", "clientId")))
+            all.add(subscription(new LineFields(each, SUBSCRIPTION_FIELDS))
                     .orElseThrow(() -> LineFields.mustBe("subscriptions", "objects with a 'subscription'")));
         }
         if (all.isEmpty() && fields.get("subscriptions") != null)
@@ -276,7 +282,8 @@ public final class LineParser {
     private static Optional<SubscriptionRef> subscription(LineFields fields) {
         return fields.text("subscription")
                 .filter(name -> !name.isEmpty())
-                .map(name -> new SubscriptionRef(name, fields.text("clientId")));
+                .map(name -> new SubscriptionRef(
+                        name, fields.text("clientId"), fields.flag("inFlight").orElse(false)));
     }
 
     private static Optional<SubscriptionRef> deadLetteredBy(LineFields trail) {

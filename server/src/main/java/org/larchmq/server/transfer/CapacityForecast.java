@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.records.RecordBatch;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.DestinationPattern;
+import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.TextValues;
@@ -49,26 +51,37 @@ final class CapacityForecast {
     private long scheduled;
     private @Nullable MqttForecast mqtt;
 
-    private record Limits(long messages, long bytes, long ageMillis, boolean dropsOldest, long mqttMessages) {
-        boolean applyTo(SubscriptionRef subscription) {
-            return Math.min(messages, Math.min(bytes, ageMillis)) != DestinationSettings.NO_LIMIT
-                    || hasMqttLimit(subscription);
-        }
-
-        boolean hasMqttLimit(SubscriptionRef subscription) {
-            return mqttMessages != DestinationSettings.NO_LIMIT && MqttTransfer.isSubscription(subscription.name());
-        }
-    }
-
     /** What a queue or subscription holds. */
     private static final class Backlog {
         private long messages;
         private long bytes;
         private long ageMillis;
+
+        /** A bit for each priority with a counted message. */
+        private int priorities;
+
+        /** A message that an MQTT subscription has in flight counts only behind one that waits. */
+        boolean counts(int priority, boolean isInFlight) {
+            return !isInFlight || (priorities & 1 << priority) != 0;
+        }
+
+        void add(int priority, long sizeBytes) {
+            priorities |= 1 << priority;
+            messages++;
+            bytes += sizeBytes;
+        }
     }
 
     /** A queue, topic or pattern. It has only the backlogs with a limit, and none after it was reported. */
-    private record Holder(Limits limits, Map<SubscriptionRef, Backlog> backlogs) {}
+    private record Holder(BacklogLimits limits, Map<SubscriptionRef, Backlog> backlogs) {
+        boolean hasLimit(SubscriptionRef subscription) {
+            return limits.applyTo(isMqtt(subscription));
+        }
+
+        boolean sparesInFlight(SubscriptionRef subscription) {
+            return isMqtt(subscription) && limits.drops(true);
+        }
+    }
 
     CapacityForecast(AdminClient client, DefinitionImport definitions) throws IOException {
         this.client = client;
@@ -107,7 +120,7 @@ final class CapacityForecast {
                 .computeIfAbsent(defined.topic(), topic -> new ArrayList<>())
                 .add(named);
         Holder holder = holders.get(defined.topic());
-        if (holder != null && holder.limits().applyTo(named)) holder.backlogs().putIfAbsent(named, new Backlog());
+        if (holder != null && holder.hasLimit(named)) holder.backlogs().putIfAbsent(named, new Backlog());
     }
 
     /** @throws IllegalArgumentException naming the limit */
@@ -142,18 +155,26 @@ final class CapacityForecast {
     /** The broker refuses a message if any subscription is full. One that drops its oldest counts only if the line names it. */
     private void addTo(Address address, ImportedMessage message) throws IOException {
         Holder holder = holder(address);
-        Limits limit = holder.limits();
+        BacklogLimits limit = holder.limits();
         if (limit.dropsOldest() && message.subscriptions().isEmpty()) return;
-        Set<SubscriptionRef> named = new HashSet<>(message.subscriptions());
+        Set<SubscriptionRef> named = new HashSet<>();
+        Set<SubscriptionRef> inFlight = new HashSet<>();
+        for (SubscriptionRef each : message.subscriptions()) {
+            var subscription = new SubscriptionRef(each.name(), each.clientId());
+            named.add(subscription);
+            if (each.isInFlight() && holder.sparesInFlight(each)) inFlight.add(subscription);
+        }
+        int priority = message.content().priority();
         long sizeBytes = message.content().size();
         for (Map.Entry<SubscriptionRef, Backlog> each : holder.backlogs().entrySet()) {
             Backlog backlog = each.getValue();
-            boolean drops = limit.dropsOldest() || limit.hasMqttLimit(each.getKey());
+            if (!backlog.counts(priority, isAmong(each.getKey(), inFlight))) continue;
+            boolean isMqtt = isMqtt(each.getKey());
+            boolean drops = limit.drops(isMqtt);
             if (drops && (!isAmong(each.getKey(), named) || backlog.messages == 0)) continue;
             String reached = "";
-            if (backlog.messages >= limit.messages()) reached = "limit.messages (" + limit.messages() + ")";
-            else if (limit.hasMqttLimit(each.getKey()) && backlog.messages >= limit.mqttMessages())
-                reached = "mqtt.maxQueued (" + limit.mqttMessages() + ")";
+            if (backlog.messages >= limit.messagesOf(isMqtt))
+                reached = limit.messageSetting(isMqtt).name() + " (" + limit.messagesOf(isMqtt) + ")";
             else if (backlog.bytes + (drops ? sizeBytes - 1 : 0) >= limit.bytes())
                 reached = "limit.bytes (" + limit.bytes() + ")";
             else if (!drops && backlog.ageMillis >= limit.ageMillis())
@@ -166,10 +187,14 @@ final class CapacityForecast {
         long ageMillis = message.storedAtMillis() == 0 ? 0 : System.currentTimeMillis() - message.storedAtMillis();
         holder.backlogs().forEach((subscription, backlog) -> {
             if (!named.isEmpty() && !isAmong(subscription, named)) return;
-            backlog.messages++;
-            backlog.bytes += sizeBytes;
+            if (!backlog.counts(priority, isAmong(subscription, inFlight))) return;
+            backlog.add(priority, sizeBytes);
             backlog.ageMillis = Math.max(backlog.ageMillis, ageMillis);
         });
+    }
+
+    private static boolean isMqtt(SubscriptionRef subscription) {
+        return MqttTransfer.isSubscription(subscription.name());
     }
 
     private static boolean isAmong(SubscriptionRef subscription, Set<SubscriptionRef> named) {
@@ -187,8 +212,8 @@ final class CapacityForecast {
                 var subscription = new SubscriptionRef(
                         String.valueOf(source.getOrDefault("subscription", "")),
                         Optional.of(String.valueOf(source.getOrDefault("client", ""))));
-                if (!holder.limits().applyTo(subscription)) continue;
-                Backlog backlog = measure(source);
+                if (!holder.hasLimit(subscription)) continue;
+                Backlog backlog = measure(source, holder.sparesInFlight(subscription));
                 backlog.messages += figure(address, "delayed");
                 holder.backlogs().put(subscription, backlog);
             }
@@ -197,19 +222,20 @@ final class CapacityForecast {
         }
         for (SubscriptionRef named : definedSubscriptions.getOrDefault(address, List.of()))
             holder.backlogs().putIfAbsent(named, new Backlog());
-        holder.backlogs().keySet().removeIf(each -> !holder.limits().applyTo(each));
+        holder.backlogs().keySet().removeIf(each -> !holder.hasLimit(each));
         return holder;
     }
 
     /** Reads a backlog without its large bodies, since the broker reports no size for it. */
-    private Backlog measure(Map<String, Object> source) throws IOException {
+    private Backlog measure(Map<String, Object> source, boolean sparesInFlight) throws IOException {
         Backlog backlog = new Backlog();
         PageCursor messages = new PageCursor(client, "message read", source);
         for (var stored = messages.next(); stored != null; stored = messages.next()) {
             Map<String, Object> state = Json.object(stored.get("message"));
             ByteBuffer encoded = ByteBuffer.wrap(Base64.getDecoder().decode(String.valueOf(stored.get("base64"))));
-            backlog.messages++;
-            backlog.bytes += encoded.limit();
+            int priority = MessageLayout.priority(encoded, 0);
+            if (!backlog.counts(priority, sparesInFlight && ImportPass.number(state, "deliveries") > 0)) continue;
+            backlog.add(priority, encoded.limit());
             if (MessageLayout.isLarge(encoded, 0)) backlog.bytes += ImportPass.number(state, "bodyBytes");
             if (state.get("time") instanceof String time) {
                 long ageMillis =
@@ -229,17 +255,21 @@ final class CapacityForecast {
         return existing.getOrDefault(address, Map.of()).get(name) instanceof Long value ? value : 0;
     }
 
-    private Limits limitsOf(Address address) throws IOException {
+    private BacklogLimits limitsOf(Address address) throws IOException {
         Map<String, String> settings = PageCursor.settings(client, address);
         int shards = existing.getOrDefault(address, Map.of()).get("shards") instanceof List<?> all ? all.size() : 1;
-        return new Limits(
-                times(shards, definitions.value(address, settings, DestinationSettings.LIMIT_MESSAGES)),
-                times(shards, definitions.value(address, settings, DestinationSettings.LIMIT_BYTES)),
-                definitions.value(address, settings, DestinationSettings.LIMIT_AGE),
-                address.isTopic()
-                        && definitions.value(address, settings, DestinationSettings.WHEN_FULL)
-                                == DestinationSettings.WhenFull.DROP_OLDEST,
-                times(shards, definitions.value(address, settings, DestinationSettings.MQTT_MAX_QUEUED)));
+        BacklogLimits each = BacklogLimits.of(address.isTopic(), new BacklogLimits.Settings() {
+            @Override
+            public <T> T get(DestinationSetting<T> setting) {
+                return definitions.value(address, settings, setting);
+            }
+        });
+        return new BacklogLimits(
+                times(shards, each.messages()),
+                times(shards, each.bytes()),
+                each.ageMillis(),
+                each.dropsOldest(),
+                times(shards, each.mqttMessages()));
     }
 
     private static long times(int shards, long limit) {

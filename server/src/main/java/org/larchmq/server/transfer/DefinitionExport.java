@@ -155,7 +155,7 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
         return address.isTopic() && Wildcards.isPattern(address.name());
     }
 
-    private static Definition subscription(Address topic, Map<String, Object> row) {
+    static Definition.Subscription subscription(Address topic, Map<String, Object> row) {
         String kind = isSet(row, "shared") ? "shared" : "unshared";
         return new Definition.Subscription(
                 topic,

@@ -14,6 +14,9 @@ import org.larchmq.server.process.AdminClient;
 /** The destinations of an export, as they were at its start. The broker may delete unused ones while it runs. */
 @NullMarked
 final class ExportedDestinations {
+    /** How often to read something that is missing and then exists again, as after a clean start in MQTT. */
+    static final int ATTEMPTS = 5;
+
     private final AdminClient client;
     private final boolean isWholeBroker;
     private final Map<Address, Map<String, Object>> rows = new LinkedHashMap<>();
@@ -56,12 +59,17 @@ final class ExportedDestinations {
         return isSet(address, "forDeadLetters");
     }
 
-    /** Runs a step, which ends early if its destination was not named and has been deleted. */
+    /** Runs a step. If its destination was not named and is deleted, it ends early, or is repeated for a new one of that name. */
     void unlessDeleted(Address address, Step step) throws IOException {
-        try {
-            step.run();
-        } catch (AdminException e) {
-            if (e.error() != AdminError.NOT_FOUND || !isWholeBroker || hasContents(address)) throw e;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                step.run();
+                return;
+            } catch (AdminException e) {
+                if (e.error() != AdminError.NOT_FOUND || !isWholeBroker) throw e;
+                if (!hasContents(address)) return;
+                if (attempt == ATTEMPTS) throw e;
+            }
         }
     }
 

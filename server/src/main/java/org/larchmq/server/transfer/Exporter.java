@@ -45,6 +45,9 @@ public final class Exporter {
     /** Only its session deletes an MQTT subscription, so a file must not define one without the other. */
     private boolean skipsMqtt;
 
+    /** The client ids and names of the subscriptions that the file defines; null in an export without definitions. */
+    private @Nullable Set<List<String>> definedSubscriptions;
+
     private long skippedMqttSubscriptions;
     private boolean isOfRelease03;
     private long messages;
@@ -100,6 +103,10 @@ public final class Exporter {
                 ? DefinitionExport.read(client, exported, retainedSince.keySet(), !skipsMqtt)
                 : new DefinitionExport(List.of(), List.of());
         write(defined.beforeMessages(), out);
+        definedSubscriptions = withDefinitions ? new HashSet<>() : null;
+        for (Definition each : defined.beforeMessages()) {
+            if (each instanceof Definition.Subscription subscription) markDefined(subscription);
+        }
         if (isComplete) exportCompletely(exported, retainedSince);
         else
             for (Address address : addresses)
@@ -112,6 +119,12 @@ public final class Exporter {
                     + " with any queued messages, because this export has no sessions. To copy them, name no destination and use"
                     + " the role 'operator'; to save only the messages, leave out --definitions and --complete");
         }
+    }
+
+    /** Returns whether the file needs this definition, and had none so far. */
+    private boolean markDefined(Definition.Subscription subscription) {
+        return definedSubscriptions != null
+                && definedSubscriptions.add(List.of(subscription.clientId(), subscription.name()));
     }
 
     /** Asks only the shards of the named destinations, because others may be down. */
@@ -211,9 +224,15 @@ public final class Exporter {
     private void exportDestination(Address address, boolean isComplete, @Nullable Object retainedSince)
             throws IOException {
         List<Map<String, Object>> sources = new ArrayList<>();
-        for (Map<String, Object> backlog : PageCursor.backlogs(client, address)) {
-            if (skipsMqtt && MqttTransfer.isSubscription(backlog.get("subscription"))) skippedMqttSubscriptions++;
-            else sources.add(backlog);
+        if (!address.isTopic()) sources.add(Map.of("queue", address));
+        for (Map<String, Object> row : PageCursor.durableSubscriptions(client, address)) {
+            if (skipsMqtt && MqttTransfer.isSubscription(row.get("name"))) {
+                skippedMqttSubscriptions++;
+                continue;
+            }
+            var subscription = DefinitionExport.subscription(address, row);
+            if (markDefined(subscription)) write(List.of(subscription), out); // it was created during the export
+            sources.add(PageCursor.backlog(address, row));
         }
         if (retainedSince != null) sources.add(Map.of("queue", address, "retained", true));
         try (FileChannel spool = Spool.open()) {
@@ -233,6 +252,7 @@ public final class Exporter {
         if (isComplete && !isOfRelease03) selection.put("expired", true);
         List<MessageCursor> cursors = sources.stream()
                 .map(source -> new MessageCursor(client, source, selection, true, skipped)
+                        .endingIfDeleted()
                         .withPagesOf(Math.max(1, BUFFERED_MESSAGES / sources.size())))
                 .toList();
         MergedSources merged =
@@ -244,7 +264,7 @@ public final class Exporter {
                 // a large body is fetched from the first source that still has it
                 if (message == null) message = cursors.get(copy.source()).decode(copy.stored());
                 Map<String, Object> source = sources.get(copy.source());
-                if (message != null && !source.containsKey("retained")) backlogs.add(source);
+                if (message != null && !source.containsKey("retained")) backlogs.add(withFlight(source, copy.stored()));
             }
             if (message == null) continue;
             Map<String, Object> state = Json.of();
@@ -266,9 +286,19 @@ public final class Exporter {
     private void write(Map<String, Object> source, OutputStream to) throws IOException {
         MessageCursor cursor = new MessageCursor(client, source, filter, true, skipped);
         for (Item message = cursor.next(); message != null; message = cursor.next()) {
-            Json.writeLine(line(source, Map.of(), message), to);
+            Json.writeLine(line(withFlight(source, message.stored()), Map.of(), message), to);
             messages++;
         }
+    }
+
+    /** Marks the source of a message that may have been sent to an MQTT client, which the subscription keeps beyond its limits. */
+    private static Map<String, Object> withFlight(Map<String, Object> source, Map<String, Object> stored) {
+        Map<String, Object> state = Json.object(stored.get("message"));
+        boolean mayBeSent = Boolean.TRUE.equals(state.get("held")) || ImportPass.number(state, "deliveries") > 0;
+        if (!mayBeSent || !MqttTransfer.isSubscription(source.get("subscription"))) return source;
+        Map<String, Object> marked = new HashMap<>(source);
+        marked.put("inFlight", true);
+        return marked;
     }
 
     private Map<String, @Nullable Object> line(Map<String, Object> source, Map<String, Object> state, Item message) {
@@ -276,6 +306,7 @@ public final class Exporter {
         line.put("destination", String.valueOf(source.get("queue")));
         if (source.containsKey("subscription")) line.put("subscription", source.get("subscription"));
         if (source.containsKey("client")) line.put("clientId", source.get("client"));
+        if (source.containsKey("inFlight")) line.put("inFlight", true);
         line.putAll(state);
         line.putAll(message.fields());
         if (message.state().containsKey("trail")) line.put("trail", trail(message));

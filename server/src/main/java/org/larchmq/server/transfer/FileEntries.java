@@ -109,6 +109,7 @@ final class FileEntries implements LineFile.Visitor {
 
     private void addCopy(long number, Map<String, Object> line) throws IOException {
         var recipient = Json.of("subscription", line.remove("subscription"), "clientId", line.remove("clientId"));
+        if (line.containsKey("inFlight")) recipient.put("inFlight", line.remove("inFlight"));
         if (!line.equals(open) || recipients.contains(recipient) || recipientChars > MAX_RECIPIENT_CHARS) {
             closeMessage();
             open = line;

@@ -61,11 +61,14 @@ public final class FileImport {
      * Changes nothing.
      *
      * @param checksCapacity whether the line at which a limit would stop the import counts as invalid
+     * @param trustsClientIds whether an MQTT backlog may join a session although the file does not tell its user
      * @param notices        receives warnings, and the first few errors with their line numbers
      */
-    public Validation validate(boolean checksCapacity, Consumer<String> notices) throws IOException {
+    public Validation validate(boolean checksCapacity, boolean trustsClientIds, Consumer<String> notices)
+            throws IOException {
         ImportCheck check = new ImportCheck(client, existing, target, maxMessageBytes, checksCapacity, once(notices));
         Summary found = read(check);
+        check.checkOwners(trustsClientIds);
         check.firstErrors().forEach((number, reason) -> notices.accept("line " + number + ": " + reason));
         // the broker has counted without the file's subscriptions and retention
         Summary summary = found.definitions() == 0

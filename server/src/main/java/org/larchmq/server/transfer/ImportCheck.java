@@ -32,6 +32,7 @@ final class ImportCheck extends ImportPass {
     private final AdminClient client;
     private final long maxMessageBytes;
     private final DefinitionImport definitions;
+    private final MqttOwnerCheck owners;
     private final @Nullable CapacityForecast capacity;
     private final NavigableMap<Long, String> firstErrors = new TreeMap<>();
     private final Map<List<Object>, Boolean> isAcceptedByRecipient = new HashMap<>();
@@ -53,7 +54,13 @@ final class ImportCheck extends ImportPass {
         this.warnings = warnings;
         this.maxMessageBytes = maxMessageBytes;
         this.definitions = new DefinitionImport(client, existing, true, warnings);
+        this.owners = new MqttOwnerCheck(client);
         this.capacity = checksCapacity ? new CapacityForecast(client, definitions) : null;
+    }
+
+    /** Runs after the last line, because sessions follow their backlogs. */
+    void checkOwners(boolean trustsClientIds) throws IOException {
+        owners.refusals(trustsClientIds).forEach(this::invalid);
     }
 
     /** The reasons by line number. */
@@ -85,6 +92,7 @@ final class ImportCheck extends ImportPass {
                     && subscription.selector().length() > BATCH_BYTES / 8)
                 throw new IllegalArgumentException("the selector is longer than 32 KiB");
             definitions.add(definition);
+            if (definition instanceof Definition.MqttRecords records) owners.addSessions(records);
             if (capacity == null) return;
             if (definition instanceof Definition.Destination created) capacity.create(created.address());
             if (definition instanceof Definition.Subscription created) capacity.subscribe(created);
@@ -115,6 +123,7 @@ final class ImportCheck extends ImportPass {
                         "headers and properties exceed " + Units.size(BATCH_BYTES) + " of JSON");
             leaveOutDefinedSubscriptions(message, fields);
             if (!acceptsRecipients(number, message, fields)) return;
+            owners.addMessage(number, message);
             head = pending(number, fields, message);
             if (capacity != null) capacity.add(message);
             if (!message.isTopic() && seenQueues.add(message.name())) warnOfLastValues(message.name());
@@ -146,10 +155,10 @@ final class ImportCheck extends ImportPass {
         boolean isAccepted = true;
         for (SubscriptionRef named : message.subscriptions()) {
             if (definitions.defines(topic, named)) continue;
-            List<Object> recipient = List.of(topic, named);
+            List<Object> recipient = List.of(topic, named.name(), named.clientId());
             if (!isAcceptedByRecipient.containsKey(recipient) && !hasStoppedAsking()) {
                 Map<String, Object> probe = new HashMap<>(fields);
-                probe.keySet().removeAll(List.of("subscription", "clientId"));
+                probe.keySet().removeAll(LineParser.SUBSCRIPTION_FIELDS);
                 probe.put("subscriptions", List.of(toJson(named)));
                 Object rejection = client.call(OPERATION, Map.of("lines", Json.text(probe), "dryRun", true))
                         .get("rejection");
@@ -175,7 +184,8 @@ final class ImportCheck extends ImportPass {
             if (!definitions.defines(new Address(true, message.name()), named)) others.add(toJson(named));
         }
         if (others.size() == message.subscriptions().size()) return;
-        fields.keySet().removeAll(List.of("subscription", "clientId", "subscriptions"));
+        fields.keySet().removeAll(LineParser.SUBSCRIPTION_FIELDS);
+        fields.remove("subscriptions");
         if (others.isEmpty()) fields.put("consumed", true);
         else fields.put("subscriptions", others);
     }

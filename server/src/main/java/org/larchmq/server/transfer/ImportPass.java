@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.message.Trail;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.operation.TransferOperations;
 
@@ -58,8 +59,8 @@ abstract class ImportPass implements FileEntries.Handler {
         if (line.get(Definition.FIELD) == null) {
             if (target != null) {
                 line.put("destination", target.toString());
-                line.keySet()
-                        .removeAll(List.of("subscription", "clientId", "subscriptions", "storedAt", "retainedSince"));
+                line.keySet().removeAll(LineParser.SUBSCRIPTION_FIELDS);
+                line.keySet().removeAll(List.of("subscriptions", "storedAt", "retainedSince"));
             }
             message(number, line);
         } else if (target == null) {

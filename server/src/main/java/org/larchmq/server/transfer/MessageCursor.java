@@ -19,6 +19,7 @@ import org.larchmq.message.ProtocolException;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.jsonl.CompressedBody;
 import org.larchmq.server.jsonl.LineFormatter;
+import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.process.AdminClient;
@@ -32,6 +33,7 @@ public final class MessageCursor {
     private final boolean typed;
     private final Consumer<String> skipped;
     private final PageCursor pages;
+    private boolean endsIfDeleted;
 
     /**
      * @param stored the item of {@code message read}
@@ -70,6 +72,12 @@ public final class MessageCursor {
         return this;
     }
 
+    /** For a source from {@link PageCursor#backlogs}: the deletion of its subscription ends the cursor instead of failing it. */
+    MessageCursor endingIfDeleted() {
+        endsIfDeleted = source.containsKey("subscription");
+        return this;
+    }
+
     /** Returns null at the end. */
     public @Nullable Item next() throws IOException {
         for (var stored = nextStored(); stored != null; stored = nextStored()) {
@@ -82,7 +90,20 @@ public final class MessageCursor {
     /** Like {@link #next}, but leaves it to the caller to {@link #decode} the message. */
     @Nullable
     Map<String, Object> nextStored() throws IOException {
-        return pages.next();
+        for (int attempt = 0; attempt < ExportedDestinations.ATTEMPTS; attempt++) {
+            try {
+                return pages.next();
+            } catch (AdminException e) {
+                if (e.error() != AdminError.NOT_FOUND || !endsIfDeleted) throw e;
+                // if it is listed, it was created again, or only some shards have it
+                Address topic = Address.parse(String.valueOf(source.get("queue")));
+                if (!PageCursor.backlogs(client, topic).contains(source)) return null;
+            }
+        }
+        skipped.accept("Skipped the rest of subscription '" + source.get("subscription") + "' of " + source.get("queue")
+                + " with client id '" + source.get("client")
+                + "', which is being created or deleted; export again if you need it");
+        return null;
     }
 
     /** Returns null if the message is malformed, or has left the source meanwhile. */

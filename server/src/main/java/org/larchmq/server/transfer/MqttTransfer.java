@@ -28,6 +28,10 @@ final class MqttTransfer {
 
     private static final String AFTER_ALL_KEYS = "~";
 
+    interface BatchVisitor {
+        void visit(Definition.MqttRecords records) throws IOException;
+    }
+
     private MqttTransfer() {}
 
     static boolean hasRecords(AdminClient client) throws IOException {
@@ -85,7 +89,7 @@ final class MqttTransfer {
     static boolean isForbidden(AdminClient client) throws IOException {
         if (!hasRecords(client)) return false;
         try {
-            exportBatch(client, AFTER_ALL_KEYS, OutputStream.nullOutputStream(), warning -> {});
+            readBatch(client, AFTER_ALL_KEYS, records -> {}, warning -> {});
             return false;
         } catch (AdminException e) {
             if (e.error() != AdminError.FORBIDDEN) throw e;
@@ -103,9 +107,7 @@ final class MqttTransfer {
         if (!hasRecords(client)) return 0;
         long lines = 0;
         try {
-            for (String after = exportBatch(client, withRetained ? "" : RecordBatch.SESSION, out, skipped);
-                    !after.isEmpty();
-                    after = exportBatch(client, after, out, skipped)) lines++;
+            lines = read(client, withRetained, records -> Json.writeLine(records.toLine(), out), skipped);
         } catch (AdminException e) {
             if (e.error() != AdminError.FORBIDDEN) throw e;
             skipped.accept("Skipped the MQTT sessions and retained messages, which need the role 'operator'");
@@ -113,8 +115,18 @@ final class MqttTransfer {
         return lines;
     }
 
+    /** Reads the sessions, whether MQTT is on or not, and returns the number of batches. */
+    static long read(AdminClient client, boolean withRetained, BatchVisitor visitor, Consumer<String> skipped)
+            throws IOException {
+        long batches = 0;
+        for (String after = readBatch(client, withRetained ? "" : RecordBatch.SESSION, visitor, skipped);
+                !after.isEmpty();
+                after = readBatch(client, after, visitor, skipped)) batches++;
+        return batches;
+    }
+
     /** Returns the last key of the batch; empty if none is left. */
-    private static String exportBatch(AdminClient client, String after, OutputStream out, Consumer<String> skipped)
+    private static String readBatch(AdminClient client, String after, BatchVisitor visitor, Consumer<String> skipped)
             throws IOException {
         ByteArrayOutputStream batch = new ByteArrayOutputStream();
         String id = UUID.randomUUID().toString();
@@ -123,7 +135,7 @@ final class MqttTransfer {
             part = client.call("mqtt state read", Json.of("transfer", id, "after", after, "offset", batch.size()));
             batch.writeBytes(Base64.getDecoder().decode(String.valueOf(part.get("base64"))));
         } while (batch.size() < ImportPass.number(part, "total"));
-        if (batch.size() > 0) Json.writeLine(new Definition.MqttRecords(batch.toByteArray()).toLine(), out);
+        if (batch.size() > 0) visitor.visit(new Definition.MqttRecords(batch.toByteArray()));
         else if (Boolean.TRUE.equals(part.get("hasUnreadable")))
             skipped.accept("Skipped unreadable MQTT records; the broker's log names them under LMQ910");
         return String.valueOf(part.get("next"));

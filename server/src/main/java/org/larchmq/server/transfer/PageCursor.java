@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 
@@ -59,18 +61,33 @@ public final class PageCursor {
     public static List<Map<String, Object>> backlogs(AdminClient client, Address address) throws IOException {
         if (!address.isTopic()) return List.of(Map.of("queue", address));
         return durableSubscriptions(client, address).stream()
-                .map(item -> Json.of("queue", address, "subscription", item.get("name"), "client", item.get("client")))
+                .map(row -> backlog(address, row))
                 .toList();
+    }
+
+    static Map<String, Object> backlog(Address topic, Map<String, Object> subscription) {
+        return Json.of("queue", topic, "subscription", subscription.get("name"), "client", subscription.get("client"));
     }
 
     /** The rows of {@code subscription list}, by name and client id. */
     static List<Map<String, Object>> durableSubscriptions(AdminClient client, Address address) throws IOException {
         if (!address.isTopic()) return List.of();
         Map<String, Map<String, Object>> sorted = new TreeMap<>();
-        for (var row : new PageCursor(client, "subscription list", Map.of("destination", address)).remaining()) {
+        for (var row : subscriptions(client, address)) {
             if (Boolean.TRUE.equals(row.get("durable"))) sorted.put(row.get("name") + "\n" + row.get("client"), row);
         }
         return List.copyOf(sorted.values());
+    }
+
+    /** In the default order, a subscription whose lag grows between two pages would be on neither. */
+    private static List<Map<String, Object>> subscriptions(AdminClient client, Address topic) throws IOException {
+        try {
+            return new PageCursor(client, "subscription list", Map.of("destination", topic, "sort", "topic"))
+                    .remaining();
+        } catch (AdminException e) {
+            if (e.error() != AdminError.BAD_REQUEST) throw e; // release 0.3 lacks the parameter
+            return new PageCursor(client, "subscription list", Map.of("destination", topic)).remaining();
+        }
     }
 
     /** The shards that have a partition of a destination; empty if the cluster has one shard. */

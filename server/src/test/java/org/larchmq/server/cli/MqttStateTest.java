@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.records.RecordBatch;
 import org.larchmq.message.DeduplicationId;
 import org.larchmq.protocol.mqtt.MqttTestClient;
@@ -176,6 +178,121 @@ class MqttStateTest {
             try (var panel = connect(target, "panel")) {
                 assertThat(List.of(panel.take().text(), panel.take().text())).containsExactly("2", "3");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFullSubscriptionIsCopiedWithItsMessagesInFlight(boolean isConnected) throws Exception {
+        String file = directory.resolve("all.jsonl").toString();
+        String[] settings = {MQTT, "mqtt.maxQueued=2"};
+        try (var source = new AdministeredBroker(directory.resolve("source"), settings).start();
+                var panel = connect(source, "panel")) {
+            ok(source, "subscription", "create", "heat", "audit");
+            panel.subscribe("heat", 1);
+            for (int i = 1; i <= 5; i++) {
+                ok(source, "message", "send", "topic://heat", "" + i);
+                if (i <= 3 || isConnected) panel.receive();
+                if (i == 3 && !isConnected) {
+                    panel.disconnect();
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(() -> source.items("consumer list").isEmpty());
+                }
+            }
+            ok(source, "export", "--complete", "--file=" + file);
+        }
+        try (var target = new AdministeredBroker(directory.resolve("target"), settings).start()) {
+            assertThat(dryRun(target, file)).doesNotContain("exceed");
+            ok(target, "import", file);
+            ok(target, "import", file, "--to=copy");
+            ok(target, "subscription", "delete", "audit", "--yes");
+            if (!isConnected) {
+                // behind waiting messages, those in flight count
+                assertThat(dryRun(target, file)).contains("line 4: ", "mqtt.maxQueued (2)");
+                assertThat(target.larchmq("import", file).err()).contains("--from-line 4");
+                ok(target, "subscription", "delete", "audit", "--yes");
+            }
+        }
+        try (var target = new AdministeredBroker(directory.resolve("target"), settings).start()) {
+            for (int i = 6; i <= 8; i++) ok(target, "message", "send", "topic://heat", "" + i);
+            awaitDropped(target, isConnected ? 1 : 3);
+            try (var panel = connect(target, "panel")) {
+                for (int kept : isConnected ? List.of(1, 2, 3, 4, 5, 7, 8) : List.of(1, 2, 3, 7, 8))
+                    assertThat(panel.take().text()).isEqualTo("" + kept);
+            }
+        }
+    }
+
+    @Test
+    void aBacklogDoesNotJoinTheSessionOfAnotherUser() throws Exception {
+        String complete = directory.resolve("complete.jsonl").toString();
+        String plain = directory.resolve("plain.jsonl").toString();
+        String single = directory.resolve("single.jsonl").toString();
+        try (var source = new AdministeredBroker(directory.resolve("source"), MQTT).start()) {
+            leaveBacklog(source);
+            ok(source, "export", "--complete", "--file=" + complete);
+            ok(source, "export", "--file=" + plain);
+            String name = (String) source.items("subscription list").get(0).get("name");
+            ok(source, "export", "topic://heat", "--subscription=" + name, "--file=" + single);
+        }
+        Path data = directory.resolve("target");
+        try (var target = new AdministeredBroker(data, MQTT).start()) {
+            target.addUser("bob", "admin");
+            var login = MqttTestClient.v5("panel").persistent().user("bob", target.password);
+            try (var panel = MqttTestClient.connect(target.protocolPort("mqtt.port"), login)) {
+                panel.subscribe("heat", 1);
+                panel.disconnect();
+            }
+        }
+        try (var off = new AdministeredBroker(data).start()) {
+            assertThat(off.larchmq("import", complete).err())
+                    .contains("line 3: ", "'bob'", "mqtt session delete", "nothing was imported");
+        }
+        try (var target = new AdministeredBroker(data, MQTT).start()) {
+            assertThat(dryRun(target, complete)).contains("'bob'");
+            assertThat(target.larchmq("import", complete, "--trust-client-ids").err())
+                    .contains("nothing was imported");
+            for (String file : List.of(plain, single))
+                assertThat(target.larchmq("import", file).err()).contains("'bob'", "--trust-client-ids");
+            assertThat(target.call("mqtt session delete", "client", "panel")).containsEntry("count", 0L);
+            ok(target, "import", complete);
+            ok(target, "import", plain, "--trust-client-ids");
+            assertThat(target.items("subscription list")).extracting("lag").containsExactly(10L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"heat", "heat.#"})
+    void subscriptionsMayComeAndGoDuringAnExport(String topic) throws Exception {
+        Path file = directory.resolve("all.jsonl");
+        try (var broker = new AdministeredBroker(directory.resolve("data")).start()) {
+            for (String name : List.of("gone", "kept")) ok(broker, "subscription", "create", topic, name);
+            Files.writeString(file, "{\"destination\":\"topic://heat\"}\n".repeat(600));
+            ok(broker, "import", file.toString());
+            var out = new ByteArrayOutputStream() {
+                private boolean isDeleted;
+
+                @Override
+                public synchronized void write(byte[] bytes, int offset, int length) {
+                    if (size() == 0) {
+                        ok(broker, "subscription", "create", topic, "late");
+                        ok(broker, "message", "send", "topic://heat", "last");
+                    } else if (!isDeleted && toString(UTF_8).contains("ID:")) {
+                        ok(broker, "subscription", "delete", "gone", "--yes");
+                        isDeleted = true;
+                    }
+                    super.write(bytes, offset, length);
+                }
+            };
+            new Exporter(broker.ownerClient(), Map.of(), out, Assertions::fail)
+                    .exportDestinations(List.of(), true, true);
+            Files.write(file, out.toByteArray());
+        }
+        try (var target = new AdministeredBroker(directory.resolve("target")).start()) {
+            ok(target, "import", file.toString());
+            assertThat(target.items("subscription list"))
+                    .map(row -> row.get("name") + "=" + row.get("lag"))
+                    .contains("kept=601", "late=1");
         }
     }
 

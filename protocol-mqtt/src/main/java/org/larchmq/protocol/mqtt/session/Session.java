@@ -243,6 +243,11 @@ public final class Session {
                 .toByteArray();
     }
 
+    /** @throws ProtocolException if the value is not the record of a session */
+    public static Identity ownerOf(byte[] value) {
+        return Identity.decode(Records.reader(value));
+    }
+
     static Session decode(Services services, String clientId, byte[] value) {
         ByteReader in = Records.reader(value);
         var session = new Session(services, clientId, Identity.decode(in), in.getByte() != 0);
