@@ -22,7 +22,10 @@ public record ActiveMqName(DestinationKind kind, String destination, String subs
     private static final int MAX_QUOTED_CHARS = 100;
     private static final String SEPARATOR = "::";
     private static final Pattern VIRTUAL = Pattern.compile("Consumer\\.(?![*>#]\\.)[^.]+\\.(VirtualTopic\\..+)");
-    private static final Pattern LIKE_VIRTUAL = Pattern.compile("^Consumer\\..+\\.VirtualTopic\\.");
+
+    /** Classic also feeds a queue whose consumer name is empty, and one of the topic {@code VirtualTopic} itself. */
+    private static final Pattern LIKE_VIRTUAL = Pattern.compile("(?s)^Consumer\\..*\\.VirtualTopic(\\.|\\z)");
+
     private static final String MANAGEMENT = "is for managing or monitoring ActiveMQ; use the HTTP API";
     private static final String ENABLE =
             "; to consume it as a shared subscription, give Java clients the option names=activemq,"

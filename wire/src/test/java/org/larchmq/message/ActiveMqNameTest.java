@@ -26,7 +26,19 @@ class ActiveMqNameTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a", "a:b", "a b", "why?", "Consumer.A", "VirtualTopic.x", "ActiveMQ.DLQ", "jms.queue.a"})
+    @ValueSource(
+            strings = {
+                "a",
+                "a:b",
+                "a b",
+                "why?",
+                "Consumer.A",
+                "Consumer.VirtualTopic.x",
+                "Consumer.A.VirtualTopics",
+                "VirtualTopic.x",
+                "ActiveMQ.DLQ",
+                "jms.queue.a"
+            })
     void ordinaryQueueMayBeQualified(String name) {
         assertThat(ActiveMqName.problemOf(name, false)).isNull();
         for (String text : List.of(name, name + "::" + name))
@@ -52,6 +64,10 @@ class ActiveMqNameTest {
                 "Consumer.*.VirtualTopic.x",
                 "Consumer.A.B.VirtualTopic.x",
                 "Consumer.A.VirtualTopic.",
+                "Consumer..VirtualTopic.x",
+                "Consumer..VirtualTopic.x::Consumer..VirtualTopic.x",
+                "Consumer..VirtualTopic",
+                "Consumer.A.VirtualTopic",
                 "Consumer.A.VirtualTopic.Mirror.x",
                 "activemq.notifications::a",
                 "ActiveMQ.Statistics.Broker",
