@@ -86,12 +86,12 @@ final class ArtemisAddresses {
                     .filter(names -> !names.isLiteral());
             pattern.ifPresent(wildcards::add);
             Optional<NameSet> topic = pattern.or(() -> plan.declare(Kind.TOPIC, name.value(), name));
-            topic.filter(NameSet::isLiteral)
-                    .ifPresent(names -> multicastQueues.put(names, address.take("multicast", "queue")));
+            List<Item> created = new ArrayList<>();
             for (Item queue : address.take("multicast", "queue")) {
-                if (topic.isPresent()) ArtemisSubscriptions.translate(topic.get(), queue, plan);
-                else queue.unsupported("It is left out with its address.");
+                if (topic.isEmpty()) queue.unsupported("It is left out with its address.");
+                else if (ArtemisSubscriptions.translate(topic.get(), queue, plan)) created.add(queue);
             }
+            topic.filter(NameSet::isLiteral).ifPresent(names -> multicastQueues.put(names, created));
         }
         if (address.has("multicast") && address.has("anycast"))
             address.note("The queue and the topic are separate: a message goes to only one of them.");

@@ -46,6 +46,17 @@ final class ArtemisPolicies {
             return Optional.ofNullable(found);
         }
 
+        /** Returns the elements of a name that no other outranks, and leaves their verdicts open. */
+        List<Item> candidates(String name) {
+            List<Setting> having =
+                    settings.stream().filter(each -> each.element().has(name)).toList();
+            return having.stream()
+                    .filter(each ->
+                            having.stream().noneMatch(other -> other.match().outranks(each.match())))
+                    .map(each -> each.element().require(name))
+                    .toList();
+        }
+
         Optional<Item> take(String... names) {
             return get(names).map(Item::translated);
         }
@@ -119,7 +130,19 @@ final class ArtemisPolicies {
             queueSemantics(merged, Optional.ofNullable(declared.queues().get(names)), policy);
         else exclusiveSubscriptions(merged, declared.queuesOf(names), policy);
         if (kind == Kind.TOPIC && plan.destinations(kind).contains(names)) refuseQueueSemantics(merged);
+        if (kind == Kind.QUEUE && names.isLiteral()) nonDestructive(merged, names);
         return policy;
+    }
+
+    private void nonDestructive(Merged merged, NameSet names) {
+        List<Item> deciding = Optional.ofNullable(declared.queues().get(names))
+                .flatMap(queue -> queue.find("@non-destructive"))
+                .map(List::of)
+                .orElseGet(() -> merged.candidates("default-non-destructive"));
+        // a placeholder without a value may be true
+        if (!deciding.stream()
+                .allMatch(item -> item.resolved().orElse("").strip().equalsIgnoreCase("false")))
+            plan.nonDestructiveQueues().add(names);
     }
 
     private static void redelivery(Merged merged, Policy policy) {
@@ -210,6 +233,9 @@ final class ArtemisPolicies {
         boolean isAutoCreated = !isDeclared && refusals.isEmpty();
         if ((!isAutoCreated && !deletesDeclared) || !deletes.map(Item::isTrue).orElse(true)) return;
         long millis = Math.max(SCAN_PERIOD_MILLIS, delay.map(Item::number).orElse(0L));
+        delay.filter(item -> item.number() < millis)
+                .ifPresent(item -> item.note("It is raised to " + Units.duration(millis)
+                        + ", the default period at which Artemis looks for unused destinations."));
         deletes.or(() -> delay)
                 .ifPresentOrElse(
                         item -> policy.set(Policy.DELETE_UNUSED, Units.duration(millis), item),

@@ -18,19 +18,24 @@ final class ArtemisSubscriptions {
 
     private ArtemisSubscriptions() {}
 
-    static void translate(NameSet topic, Item queue, Plan plan) {
-        String filter = queue.take("filter", "@string").stream()
+    /** Returns whether the queue becomes a subscription. */
+    static boolean translate(NameSet topic, Item queue, Plan plan) {
+        String filter = queue.find("filter")
+                .flatMap(element -> element.find("@string"))
                 .map(Item::value)
-                .findFirst()
                 .orElse("");
         if (!isSelector(filter)) {
             queue.unsupported(
                     "Its filter is not a standard selector, so it is not created. Rewrite the filter, for example with JMSPriority in place of AMQPriority.");
-            return;
+            return false;
         }
-        String name = queue.require("@name").translated().value();
-        Plan.subscriptionQueue(topic + "::" + name, filter, queue)
-                .ifPresent(qualified -> plan.subscriptions().add(choose(qualified, name, queue)));
+        String name = queue.require("@name").value();
+        Optional<Plan.Subscription> qualified = Plan.subscriptionQueue(topic + "::" + name, filter, queue);
+        if (qualified.isEmpty()) return false;
+        queue.take("@name");
+        queue.take("filter", "@string");
+        plan.subscriptions().add(choose(qualified.get(), name, queue));
+        return true;
     }
 
     private static Plan.Subscription choose(Plan.Subscription qualified, String name, Item queue) {

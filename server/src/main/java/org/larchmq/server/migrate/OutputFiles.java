@@ -53,6 +53,7 @@ final class OutputFiles {
     static List<NameSet> routedQueues(Plan plan) {
         return plan.destinations(Kind.QUEUE).stream()
                 .filter(queue -> !plan.failureQueues().contains(queue))
+                .filter(queue -> !plan.nonDestructiveQueues().contains(queue))
                 .toList();
     }
 
@@ -75,7 +76,13 @@ final class OutputFiles {
         for (NameSet topic : plan.destinations(Kind.TOPIC)) text.append(route(Kind.TOPIC, topic, false));
         text.append("  # These hold dead or expired messages.\n");
         for (NameSet queue : plan.failureQueues())
-            text.append(route(Kind.QUEUE, queue, false)).append("  #   deadLetters: true\n");
+            if (!plan.nonDestructiveQueues().contains(queue))
+                text.append(route(Kind.QUEUE, queue, false)).append("  #   deadLetters: true\n");
+        plan.nonDestructiveQueues().stream()
+                .map(queue -> Quoting.yaml(Kind.QUEUE.address(queue)))
+                .sorted()
+                .forEach(queue -> text.append("  # " + queue
+                        + " has no route: it is non-destructive, so its messages would be copied repeatedly.\n"));
         return text.toString();
     }
 

@@ -1,6 +1,7 @@
 package org.larchmq.server.migrate;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +34,7 @@ final class Plan {
     private final Set<NameSet> queues = new LinkedHashSet<>();
     private final Set<NameSet> topics = new LinkedHashSet<>();
     private final Set<NameSet> failureQueues = new LinkedHashSet<>();
+    private final Set<NameSet> nonDestructiveQueues = new HashSet<>();
     private final Set<Subscription> subscriptions = new LinkedHashSet<>();
     private final Set<String> remarks = new LinkedHashSet<>();
 
@@ -65,6 +67,11 @@ final class Plan {
     /** The queues that get dead or expired messages. */
     Set<NameSet> failureQueues() {
         return failureQueues;
+    }
+
+    /** The queues that keep consumed messages, which a bridge would copy repeatedly. */
+    Set<NameSet> nonDestructiveQueues() {
+        return nonDestructiveQueues;
     }
 
     Set<Subscription> subscriptions() {

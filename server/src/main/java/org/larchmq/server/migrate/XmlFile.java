@@ -10,8 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
@@ -32,6 +35,8 @@ import org.xml.sax.helpers.DefaultHandler;
 final class XmlFile extends DefaultHandler {
     private static final String XINCLUDE = "http://www.w3.org/2001/XInclude";
     private static final Pattern ATTRIBUTE = Pattern.compile("\\s++([^\\s=]++)\\s*+=\\s*+(?:\"[^\"]*+\"|'[^']*+')");
+    private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
+    private static final Pattern MAY_HOLD_SECRET = Pattern.compile("(?i)password|secret|^value$|^prop$");
     private static final Pattern ENCODING = Pattern.compile("<\\?xml[^>]*encoding\\s*=\\s*[\"']([\\w.:-]+)");
 
     private final Sources sources;
@@ -97,8 +102,28 @@ final class XmlFile extends DefaultHandler {
         if (message.contains("disallow-doctype-decl"))
             return "a DOCTYPE is not accepted. Remedy: remove it, and replace its entities with their text or xi:include";
         // The parser quotes the input, which can be part of a password with an unescaped character.
-        return "not well-formed XML at column " + e.getColumnNumber() + ": "
-                + message.replaceAll("\"[^\"]*\"", "\"...\"") + " Remedy: correct the file";
+        Optional<Item> section = innermostSection();
+        Set<String> shown = section.map(item -> Set.of(item.name(), "</" + item.name() + ">"))
+                .orElse(Set.of());
+        return "not well-formed XML at column " + e.getColumnNumber()
+                + section.map(item -> ", inside <" + item.name() + "> of line " + item.line())
+                        .orElse("") + ": "
+                + QUOTED.matcher(message).replaceAll(quoted -> shown.contains(quoted.group(1)) ? "$0" : "\"...\"")
+                + " Remedy: correct the file";
+    }
+
+    /** A password with '<' can look like a start tag, so this takes only an open element that has a complete one inside it. */
+    private Optional<Item> innermostSection() {
+        Item section = null;
+        for (Iterator<Item> inwards = open.descendingIterator(); inwards.hasNext(); ) {
+            Item element = inwards.next();
+            if (!element.raw().isBlank()
+                    || MAY_HOLD_SECRET.matcher(element.name()).find()) break;
+            if (!element.equals(open.getLast())
+                    && element.children().stream().anyMatch(child -> child.isElement() && !open.contains(child)))
+                section = element;
+        }
+        return Optional.ofNullable(section);
     }
 
     @Override

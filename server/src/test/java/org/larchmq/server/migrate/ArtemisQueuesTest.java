@@ -47,6 +47,51 @@ class ArtemisQueuesTest {
         assertThat(migrated.problems()).singleElement().asString().contains("Only consumers");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "<queue name='q' non-destructive='true'/>, false, false",
+        "<queue name='q' non-destructive='false'/>, true, true",
+        "<queue name='q'/>, true, false",
+        "<queue name='q'/>, false, true",
+        "'', true, false"
+    })
+    void aNonDestructiveQueueIsNotBridged(String queue, boolean byDefault, boolean isBridged) throws IOException {
+        Migrated migrated = migrate(
+                "<address name='q'><anycast>" + queue + "</anycast></address>",
+                "<default-non-destructive>" + byDefault + "</default-non-destructive>");
+
+        assertThat(migrated.read("bridge.yaml").lines().filter(line -> line.contains("queue://q")))
+                .singleElement()
+                .asString()
+                .matches(isBridged ? "  - in: .*" : "  # .* has no route: it is non-destructive.*");
+        if (!isBridged) assertThat(migrated.problems()).anyMatch(problem -> problem.contains("Do not bridge"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"queues, 2000, true", "addresses, 0, true", "queues, 30000, false"})
+    void aRaisedDeletionDelayIsExplained(String plural, long millis, boolean isRaised) throws IOException {
+        Migrated migrated =
+                migrate("", "<auto-delete-%1$s-delay>%2$d</auto-delete-%1$s-delay>".formatted(plural, millis));
+
+        assertThat(migrated.read("report.txt").contains("raised to 30s")).isEqualTo(isRaised);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"aud, AMQPriority > 4", "a::b, x > 4"})
+    void nothingOfAnOmittedSubscriptionIsTranslated(String name, String filter) throws IOException {
+        Migrated migrated = migrate(
+                "<address name='a'><multicast><queue name='%s' exclusive='true'><filter string='%s'/></queue></multicast></address>"
+                        .formatted(name, filter),
+                "");
+
+        assertThat(migrated.read("report.txt")
+                        .lines()
+                        .filter(line -> line.matches(".*  (filter|@string|@exclusive).*")))
+                .hasSize(3)
+                .allMatch(line -> line.startsWith("unsupported"));
+        assertThat(migrated.topicSetting("a", Policy.EXCLUSIVE)).isEqualTo("false");
+    }
+
     @Test
     void theDefaultForExclusiveQueuesAppliesToSubscriptions() throws IOException {
         Migrated migrated = Migrated.ofText(

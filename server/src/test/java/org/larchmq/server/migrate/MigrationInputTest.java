@@ -73,6 +73,13 @@ class MigrationInputTest {
     static Stream<List<String>> refusedInput() {
         return Stream.of(
                 List.of("", "broker.xml:1: not well-formed"),
+                List.of("<core><security-setting match='#'><permission/></sec", "\"</security-setting>\""),
+                List.of("<core>\n<addresses>\n<address/><addr", "<addresses> of line 2"),
+                List.of("<core><a/><url>x<secret><b/></url></core>", "<core> of line 1"),
+                List.of("<core><password><secret><b/></password></core>", "not well-formed"),
+                List.of("<core><value><secret>y</value></core>", "not well-formed"),
+                List.of("<core><password><secret a='b'>", "not well-formed"),
+                List.of("<core><password>x<secret y</password></core>", "not well-formed"),
                 List.of("<project/>", "is not a broker's configuration"),
                 List.of("<beans/>", "has 0 broker elements"),
                 List.of("<core>\n<a password='x&secret'/></core>", "broker.xml:2: not well-formed"),
