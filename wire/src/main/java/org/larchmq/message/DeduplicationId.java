@@ -41,10 +41,14 @@ public final class DeduplicationId {
 
     /** Whether the message was relayed from another broker, by a sender that relies on deduplication. */
     public boolean isRelayed(MessageRef message) {
-        ByteBuffer buffer = message.buffer();
-        if ((buffer.get(MessageLayout.headersAt(message.at())) & MessageLayout.FOREIGN_ID_IS_UNIQUE) == 0) return false;
+        int presence = message.buffer().get(MessageLayout.headersAt(message.at()));
+        return (presence & MessageLayout.FOREIGN_ID_IS_UNIQUE) != 0 && isFromOtherBroker(message);
+    }
+
+    /** Whether the message was relayed, even if it has no ID to deduplicate by. */
+    public boolean isFromOtherBroker(MessageRef message) {
         try {
-            return OptionalHeaders.find(buffer, message.at(), MessageLayout.HAS_OPAQUE, in)
+            return OptionalHeaders.find(message.buffer(), message.at(), MessageLayout.HAS_OPAQUE, in)
                     && in.getUnsignedByte() == OptionalHeaders.RELAY;
         } catch (ProtocolException malformed) {
             return false;

@@ -10,7 +10,8 @@ import org.larchmq.message.Trail;
  * A message of a last-value queue. Values that were sent to the queue share a lane (see {@link LastValuePriority}), so the higher
  * offset wins. Times matter only for messages that were first stored elsewhere, or before the queue had its key.
  * A sender's clock decides nothing. Nor does its sequence, because its transactions can commit in any order. Nor does the order of
- * two failures, because an old value can come back and fail last.
+ * two failures, because an old value can come back and fail last. Nor does the order in which another broker delivers to the bridge,
+ * because delivery modes, redeliveries, schedules and groups change it without a trace.
  *
  * @param round the round of the index in which it became visible; 0 for the backlog that the index started with
  * @param storedMillis its store time, which a copy keeps, or its later delivery time
@@ -37,10 +38,8 @@ record KeyedValue(
         SENT,
         /** Imported, or moved from another shard, with its store time. */
         COPIED,
-        /** Redriven, moved from another queue, imported without its store time, or saved from memory. */
-        FORWARDED,
-        /** Brought from another broker by the bridge, which keeps the order within a priority. */
-        RELAYED
+        /** Redriven, bridged, moved from another queue, imported without its store time, or saved from memory. */
+        FORWARDED
     }
 
     /** Describes the loaded message of a queue. */
@@ -50,7 +49,7 @@ record KeyedValue(
         Trail trail = message.trail();
         Origin origin = message.isCopy() ? Origin.COPIED : Origin.SENT;
         if (!content.isPersistent() && !Place.inMemory(place)) origin = Origin.FORWARDED;
-        if (isRelayed) origin = Origin.RELAYED;
+        if (isRelayed) origin = Origin.FORWARDED;
         if (trail != null) origin = Origin.FORWARDED;
         return new KeyedValue(
                 place,
@@ -93,7 +92,6 @@ record KeyedValue(
     private boolean replaces(KeyedValue earlier) {
         if (mayBeCommittedBefore(earlier)) return false;
         if (origin == Origin.SENT) return !wasUndecidedAtArrivalOf(earlier);
-        if (origin == Origin.RELAYED && earlier.origin == origin && isInLaneOf(earlier)) return true;
         if (origin != Origin.COPIED || !earlier.hasStoreTime())
             return earlier.hasFailedBefore(this) || isSameMessageAs(earlier);
         // a store time can precede the commit by any length, so it removes no value that is still to be delivered

@@ -212,7 +212,7 @@ final class LastValues {
                         queue,
                         place,
                         next < backlogEnd ? 0 : round,
-                        ids.isRelayed(message.ref()),
+                        ids.isFromOtherBroker(message.ref()),
                         isReplayed.test(place));
                 if (!index.add(key, value, rule.maxKeys)) warnOfLimit();
                 else if (!hasWarnedOfOrder && index.hasSeveral(key)) warnOfOrder(message);

@@ -159,8 +159,8 @@ public final class Admission {
         if (refused != null) return refused;
         if (!message.isPersistent()) countNonPersistent(destination);
         readSettings();
-        // relayed messages arrive priority by priority, which one lane would mistake for their order
-        if (hasLastValues && !ids.isRelayed(message)) valuePriority.apply(destination, message);
+        // a relayed value replaces no other, so it keeps its priority
+        if (hasLastValues && !ids.isFromOtherBroker(message)) valuePriority.apply(destination, message);
         if (hasDefaultTimeToLive && message.expirationMillis() == 0 && RelayedDeadLetter.trailOf(message) == null) {
             long timeToLive = policy.timeToLiveMillis(destination);
             if (timeToLive != DestinationSettings.NO_LIMIT)

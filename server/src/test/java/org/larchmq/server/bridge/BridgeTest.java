@@ -529,7 +529,9 @@ class BridgeTest {
         start(route);
 
         until(() -> source.unsettled(name) == 0);
-        awaitTexts(isInbound ? here : there, "b2", "a3");
+        if (!isInbound) awaitTexts(there, "b2", "a3");
+        else if (sourceKeepsAll) awaitTexts(here, "a1", "b1", "a2", "b2", "a3");
+        else awaitTexts(here, "a2", "b2", "a3");
     }
 
     @Test

@@ -99,8 +99,8 @@ abstract class MessageHeaders implements Message {
         if (!isText) presence |= MessageLayout.CORRELATION_ID_IS_BYTES;
         if (replyTo != null) presence |= MessageLayout.HAS_REPLY_TO;
         if (type != null) presence |= MessageLayout.HAS_TYPE;
-        if (relayedId() != null)
-            presence |= MessageLayout.HAS_OPAQUE | MessageLayout.HAS_FOREIGN_ID | MessageLayout.FOREIGN_ID_IS_UNIQUE;
+        if (original != null) presence |= MessageLayout.HAS_OPAQUE;
+        if (relayedId() != null) presence |= MessageLayout.HAS_FOREIGN_ID | MessageLayout.FOREIGN_ID_IS_UNIQUE;
         out.putByte(presence);
         if (correlationIdBytes != null) out.putInt(correlationIdBytes.length).putBytes(correlationIdBytes);
         else if (correlationId != null) out.putString(correlationId);
@@ -115,6 +115,9 @@ abstract class MessageHeaders implements Message {
             if (original.deadLetter() != null) original.deadLetter().encode(out);
             out.patchInt(lengthAt, out.size() - lengthAt - Integer.BYTES);
             out.putString(original.messageId());
+        } else if (original != null) {
+            // a last-value queue must not take it for a new value
+            out.putByte(OptionalHeaders.RELAY).putInt(Long.BYTES).putLong(original.discriminator());
         }
     }
 
