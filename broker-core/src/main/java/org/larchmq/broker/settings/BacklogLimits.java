@@ -2,7 +2,7 @@ package org.larchmq.broker.settings;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The limits of one destination, each {@link DestinationSettings#NO_LIMIT} when it is not set. */
+/** The limits of one destination, each {@link DestinationSettings#NO_LIMIT} when it is not set. Not for applications. */
 @NullMarked
 public record BacklogLimits(long messages, long bytes, long ageMillis, boolean dropsOldest, long mqttMessages) {
     /** The effective settings of a destination. */

@@ -35,7 +35,7 @@ final class JavaApi {
             "embedded[.].*",
             "spring[.].*",
             "ra[.]([A-Z]|glassfish|outbound[.].*Factory).*",
-            "broker[.]settings[.](?!EditDistance).*",
+            "broker[.]settings[.](?!EditDistance|BacklogLimits).*",
             "tls[.](TlsFiles|Password).*",
             "(message|wire)[.](ErrorCode|DestinationKind|Compression)"));
 
