@@ -2,7 +2,6 @@ package org.larchmq.server.bridge;
 
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
-import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -24,41 +23,55 @@ final class Endpoint implements AutoCloseable {
 
     private final Connection connection;
     private final Session session;
-    private final Destination destination;
-    private final Address address;
+    private final String clientId;
     private final AtomicReference<@Nullable JMSException> failure = new AtomicReference<>();
 
+    /** A producer, with its queue if that is on Artemis. */
+    record Sender(MessageProducer producer, @Nullable ArtemisQueue queue) {
+        /** Throws if the broker is known to discard what it is sent. Call it after sending, before the originals are acknowledged. */
+        void checkStores() throws JMSException {
+            if (queue != null) queue.checkStores(producer.getDestination() instanceof Topic);
+        }
+    }
+
     /** @throws jakarta.jms.InvalidClientIDException if another bridge runs the route */
-    Endpoint(Brokers.Connector broker, String clientId, Address address) throws JMSException {
+    Endpoint(Brokers.Connector broker, String clientId) throws JMSException {
         connection = broker.connect();
         try {
             connection.setClientID(clientId);
             connection.setExceptionListener(failure::set);
             session = connection.createSession(true, Session.SESSION_TRANSACTED);
-            destination = address.isTopic() ? session.createTopic(address.name()) : session.createQueue(address.name());
             connection.start();
         } catch (JMSException | RuntimeException e) {
             close(connection);
             throw e;
         }
-        this.address = address;
+        this.clientId = clientId;
     }
 
     Session session() {
         return session;
     }
 
-    MessageProducer createProducer() throws JMSException {
-        try {
-            return session.createProducer(destination);
-        } catch (InvalidDestinationException e) {
-            if (!address.name().contains("::")) throw e;
-            // Artemis sends to one queue of a multicast address only if its name is given as a topic.
-            return session.createProducer(session.createTopic(address.name()));
-        }
+    private Destination destination(Address address) throws JMSException {
+        return address.isTopic() ? session.createTopic(address.name()) : session.createQueue(address.name());
     }
 
-    MessageConsumer createConsumer() throws JMSException {
+    Sender createSender(Address address) throws JMSException {
+        Destination destination = destination(address);
+        if (address.isTopic() || !ArtemisQueue.canInspect(session)) {
+            Vendors.checkCanSendTo(session, address.name());
+            return new Sender(session.createProducer(destination), null);
+        }
+        ArtemisQueue queue = new ArtemisQueue(session, destination, clientId);
+        Sender sender = new Sender(queue.createProducer(address.name()), queue);
+        sender.checkStores();
+        return sender;
+    }
+
+    MessageConsumer createConsumer(Address address) throws JMSException {
+        Destination destination = destination(address);
+        if (ArtemisQueue.canInspect(session)) new ArtemisQueue(session, destination, clientId).checkDestructive();
         return address.isTopic()
                 ? session.createDurableSubscriber((Topic) destination, SUBSCRIPTION)
                 : session.createConsumer(destination);

@@ -111,7 +111,7 @@ final class RouteRunner implements Runnable {
 
     /** The client ID is taken at the source first, so whoever holds a batch also holds the route. */
     private void connectAndMove() {
-        try (Endpoint endpoint = new Endpoint(sourceBroker, clientId, route.address());
+        try (Endpoint endpoint = new Endpoint(sourceBroker, clientId);
                 target) {
             target.connect();
             Source source = new Source(route, endpoint);
@@ -133,6 +133,8 @@ final class RouteRunner implements Runnable {
                 || Failures.hasCause(failure, InvalidDestinationException.class);
         if (Failures.hasCause(failure, InvalidClientIDException.class))
             enter(State.STANDBY, "another bridge seems to run it: " + Failures.describe(failure));
+        else if (!hasStarted && Failures.hasCause(failure, UnsuitableQueueException.class))
+            enter(State.STOPPED, reason);
         else if (isMisconfigured && !hasStarted)
             enter(State.STOPPED, reason + ". Remedy: check the login, its permissions and the destination");
         else if (!hasStarted && Vendors.isMalformedUrl(failure))
@@ -163,7 +165,13 @@ final class RouteRunner implements Runnable {
             boolean seemsIdle = !isIdle && System.nanoTime() - emptySinceNanos >= idleNanos;
             if (seemsIdle) source.renewConsumer();
             Message first = source.receive(seemsIdle ? CONFIRM_IDLE_MILLIS : POLL_MILLIS);
-            if (first != null) {
+            if (first != null && source.startsOver(first) && seemsIdle) {
+                enter(
+                        State.STOPPED,
+                        "the source has kept message " + MessageIds.ofProducer(first)
+                                + " after it was moved, as a non-destructive queue does. Remedy: "
+                                + Source.NON_DESTRUCTIVE_REMEDY);
+            } else if (first != null) {
                 isIdle = false;
                 transfer(source, first);
                 emptySinceNanos = System.nanoTime();

@@ -3,7 +3,6 @@ package org.larchmq.server.bridge;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
-import jakarta.jms.MessageProducer;
 import java.util.Objects;
 import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +27,7 @@ final class Target implements AutoCloseable {
     private @Nullable Connected connected;
     private boolean hasWarnedOfMissingId;
 
-    private record Connected(Endpoint endpoint, MessageProducer producer) {}
+    private record Connected(Endpoint endpoint, Endpoint.Sender sender) {}
 
     /** The target has failed. Nothing is known of its transaction, but that of the source is unaffected. */
     static final class UnavailableException extends Exception {
@@ -63,9 +62,9 @@ final class Target implements AutoCloseable {
 
     private Connected connected() throws JMSException {
         if (connected == null) {
-            Endpoint endpoint = new Endpoint(broker, clientId, route.target());
+            Endpoint endpoint = new Endpoint(broker, clientId);
             try {
-                connected = new Connected(endpoint, endpoint.createProducer());
+                connected = new Connected(endpoint, endpoint.createSender(route.target()));
             } catch (JMSException | RuntimeException e) {
                 endpoint.close();
                 throw e;
@@ -111,7 +110,7 @@ final class Target implements AutoCloseable {
             // An expired message is sent too, so that the target's expiry policy applies.
             timeToLiveMillis = Math.max(1, original.getJMSExpiration() - System.currentTimeMillis());
         }
-        to.producer().send(copy, original.getJMSDeliveryMode(), priorityOf(original), timeToLiveMillis);
+        to.sender().producer().send(copy, original.getJMSDeliveryMode(), priorityOf(original), timeToLiveMillis);
         return true;
     }
 
@@ -139,10 +138,12 @@ final class Target implements AutoCloseable {
     /** Returns how many of the messages LarchMQ had stored before; empty if that is unknown. */
     OptionalInt commit() throws UnavailableException {
         try {
-            Endpoint endpoint = Objects.requireNonNull(connected).endpoint();
+            Connected to = Objects.requireNonNull(connected);
+            Endpoint endpoint = to.endpoint();
             if (route.isInbound()) return RelayedMessages.commit(endpoint.session());
             endpoint.session().commit();
             endpoint.checkConnected(); // a client may report a failed send only to the listener
+            to.sender().checkStores();
             return OptionalInt.of(0);
         } catch (JMSException | RuntimeException e) {
             throw disconnect(e);

@@ -5,6 +5,7 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
+import jakarta.jms.Session;
 import java.lang.reflect.Method;
 import java.net.URISyntaxException;
 import java.nio.channels.UnresolvedAddressException;
@@ -95,6 +96,17 @@ final class Vendors {
     /** Classic can dispatch a message twice to a durable subscriber that connects while it is published. That is no second copy. */
     static boolean repeatsTopicMessages(Properties jndi) {
         return jndi.getProperty(Context.INITIAL_CONTEXT_FACTORY, "").startsWith(CLASSIC_JNDI);
+    }
+
+    /** Over AMQP and OpenWire, Artemis does not tell a queue's routing type, and discards a message that has the wrong one. */
+    static void checkCanSendTo(Session session, String name) throws JMSException {
+        String client = session.getClass().getPackageName();
+        if (name.contains(ArtemisQueue.SEPARATOR)
+                && (client.equals("org.apache.qpid.jms") || client.equals("org.apache.activemq")))
+            throw new UnsuitableQueueException(
+                    name,
+                    "cannot be inspected with this client, so Artemis might discard messages",
+                    "use artemis-jakarta-client-all in remote.classpath, and its factory in remote.jndi");
     }
 
     static boolean isCopied(String property, boolean isInbound) {
