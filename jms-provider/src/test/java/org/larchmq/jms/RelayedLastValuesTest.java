@@ -38,7 +38,8 @@ class RelayedLastValuesTest extends XaFixture {
 
     @ParameterizedTest
     @CsvSource({"false, true", "true, true", "false, false", "true, false"})
-    void relayedValuesStayUntilAValueIsSent(boolean restartsWhileHeld, boolean hasIds) throws Exception {
+    void aRelayedValueReplacesOneThatWasBothSentAndRelayedBeforeIt(boolean restartsWhileHeld, boolean hasIds)
+            throws Exception {
         this.hasIds = hasIds;
         Session holder = connect().createSession(Session.SESSION_TRANSACTED);
         if (restartsWhileHeld) holder.createConsumer(new LarchQueue("prices"));
@@ -48,12 +49,14 @@ class RelayedLastValuesTest extends XaFixture {
         price(bridge, "b-new", 2_000, 4);
         price(bridge, "b-same-millisecond", 2_000, 4);
         price(bridge, "c-new", 2_000, 9);
-        price(bridge, "d-scheduled", 1_000, 4);
+        price(bridge, "d-old", 1_000, 4);
+        price(bridge, "f-urgent", 1_000, 9);
         price(bridge, "e-1", 1_000, 4);
         bridge.commit();
         price(bridge, "b-redelivered", 1_000, 4);
         price(bridge, "c-old", 1_000, 4);
-        price(bridge, "d-overtaken", 2_000, 4);
+        price(bridge, "d-new", 2_000, 4);
+        price(bridge, "f-overtaken", 2_000, 4);
         price(bridge, "e-2", 2_000, 4);
         bridge.commit();
         price(connect().createSession(), "e-sent", 0, 4);
@@ -62,14 +65,15 @@ class RelayedLastValuesTest extends XaFixture {
                 .map(text -> text.replace("!", ""))
                 .containsExactly(
                         "c-new",
+                        "f-urgent",
                         "a-new",
                         "a-old",
                         "b-new",
                         "b-same-millisecond",
-                        "d-scheduled",
                         "b-redelivered",
                         "c-old",
-                        "d-overtaken",
+                        "d-new",
+                        "f-overtaken",
                         "e-sent");
     }
 }

@@ -3,19 +3,21 @@ package org.larchmq.broker.delivery;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.order.Place;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 
 /**
  * A message of a last-value queue. Values that were sent to the queue share a lane (see {@link LastValuePriority}), so the higher
  * offset wins. Times matter only for messages that were first stored elsewhere, or before the queue had its key.
- * A sender's clock decides nothing. Nor does its sequence, because its transactions can commit in any order. Nor does the order of
+ * A sender's clock alone decides nothing. Nor does its sequence, because its transactions can commit in any order. Nor does the order of
  * two failures, because an old value can come back and fail last. Nor does the order in which another broker delivers to the bridge,
- * because delivery modes, redeliveries, schedules and groups change it without a trace.
+ * because delivery modes, redeliveries, schedules and groups change it. A bridged value is older only if that order and the clock agree.
  *
  * @param round the round of the index in which it became visible; 0 for the backlog that the index started with
  * @param storedMillis its store time, which a copy keeps, or its later delivery time
  * @param failedMillis when this queue dead-lettered it; 0 if it was not redriven
+ * @param bridgedTimestamp the JMSTimestamp of a value that has come through the bridge and was not forwarded since; otherwise 0
  * @param producerId 0 if unknown
  * @param isReplayed whether it had left the queue, and a seek has brought it back
  */
@@ -27,6 +29,7 @@ record KeyedValue(
         boolean isPersistent,
         long storedMillis,
         long failedMillis,
+        long bridgedTimestamp,
         long producerId,
         long sequence,
         long physicalOffset,
@@ -49,8 +52,7 @@ record KeyedValue(
         Trail trail = message.trail();
         Origin origin = message.isCopy() ? Origin.COPIED : Origin.SENT;
         if (!content.isPersistent() && !Place.inMemory(place)) origin = Origin.FORWARDED;
-        if (isRelayed) origin = Origin.FORWARDED;
-        if (trail != null) origin = Origin.FORWARDED;
+        if (isRelayed || trail != null) origin = Origin.FORWARDED;
         return new KeyedValue(
                 place,
                 round,
@@ -58,6 +60,7 @@ record KeyedValue(
                 content.isPersistent(),
                 message.timeMillis(),
                 trail != null && message.wasDeadLetteredBy(queue.id()) ? trail.atMillis() : 0,
+                isRelayed && trail == null ? MessageLayout.timestampMillis(content.buffer(), content.at()) : 0,
                 isRelayed ? 0 : content.producerId(),
                 content.sequence(),
                 Place.inMemory(place) ? 0 : message.row().physicalOffset(),
@@ -92,6 +95,8 @@ record KeyedValue(
     private boolean replaces(KeyedValue earlier) {
         if (mayBeCommittedBefore(earlier)) return false;
         if (origin == Origin.SENT) return !wasUndecidedAtArrivalOf(earlier);
+        if (earlier.bridgedTimestamp > 0 && bridgedTimestamp > earlier.bridgedTimestamp && isInLaneOf(earlier))
+            return true;
         if (origin != Origin.COPIED || !earlier.hasStoreTime())
             return earlier.hasFailedBefore(this) || isSameMessageAs(earlier);
         // a store time can precede the commit by any length, so it removes no value that is still to be delivered

@@ -159,7 +159,7 @@ public final class Admission {
         if (refused != null) return refused;
         if (!message.isPersistent()) countNonPersistent(destination);
         readSettings();
-        // a relayed value replaces no other, so it keeps its priority
+        // relayed messages arrive priority by priority, which one lane would mistake for their order
         if (hasLastValues && !ids.isFromOtherBroker(message)) valuePriority.apply(destination, message);
         if (hasDefaultTimeToLive && message.expirationMillis() == 0 && RelayedDeadLetter.trailOf(message) == null) {
             long timeToLive = policy.timeToLiveMillis(destination);

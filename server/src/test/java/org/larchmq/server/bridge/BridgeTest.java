@@ -517,8 +517,11 @@ class BridgeTest {
         set(isInbound ? local : remote, "lastValue.key", "key");
         if (!sourceKeepsAll) set(source, "lastValue.key", "key");
         JMSProducer producer = (isInbound ? there : here).createProducer();
-        for (String text : List.of("a1", "b1", "a2", "b2"))
+        for (String text : List.of("a1", "b1", "a2", "b2")) {
             producer.setProperty("key", text.substring(0, 1)).send(queue, text);
+            long sentMillis = System.currentTimeMillis();
+            until(() -> System.currentTimeMillis() > sentMillis);
+        }
         (isInbound ? atRemote : atLocal).once("commit", commit -> {
             producer.setProperty("key", "a").send(queue, "a3");
             throw new InternalError("killed");
@@ -529,9 +532,7 @@ class BridgeTest {
         start(route);
 
         until(() -> source.unsettled(name) == 0);
-        if (!isInbound) awaitTexts(there, "b2", "a3");
-        else if (sourceKeepsAll) awaitTexts(here, "a1", "b1", "a2", "b2", "a3");
-        else awaitTexts(here, "a2", "b2", "a3");
+        awaitTexts(isInbound ? here : there, "b2", "a3");
     }
 
     @Test
