@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.commit.Slices;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
@@ -74,7 +75,7 @@ public final class Door implements BrokerDoor {
 
     @Override
     public MqttSubscriptions mqttSubscriptions() {
-        return new MqttSubscriptionView(rooms.subscriptions(), rooms.topology());
+        return new MqttSubscriptionView(rooms.subscriptions(), rooms.topology(), new Slices(shard));
     }
 
     @Override

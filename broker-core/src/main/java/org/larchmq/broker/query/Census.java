@@ -3,6 +3,7 @@ package org.larchmq.broker.query;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.commit.Slices;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.KeyCounts;
 import org.larchmq.broker.journal.FeatureLevel;

@@ -3,6 +3,7 @@ package org.larchmq.broker.query;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.commit.Slices;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Traffic;
 

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.larchmq.broker.access.Identity;
+import org.larchmq.broker.commit.Slices;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.UnacknowledgedCounts;

@@ -2,17 +2,16 @@ package org.larchmq.broker.subscription;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.commit.Slices;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionDefinition.State;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.session.MqttSubscriptions;
-import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.SubscriptionTerms;
 import org.larchmq.broker.topology.Topology;
 
@@ -21,10 +20,12 @@ import org.larchmq.broker.topology.Topology;
 public final class MqttSubscriptionView implements MqttSubscriptions {
     private final SubscriptionCoordinator coordinator;
     private final Topology topology;
+    private final Slices slices;
 
-    public MqttSubscriptionView(SubscriptionCoordinator coordinator, Topology topology) {
+    public MqttSubscriptionView(SubscriptionCoordinator coordinator, Topology topology, Slices slices) {
         this.coordinator = coordinator;
         this.topology = topology;
+        this.slices = slices;
     }
 
     @Override
@@ -40,14 +41,14 @@ public final class MqttSubscriptionView implements MqttSubscriptions {
     }
 
     @Override
-    public Set<Id> all() {
-        return Stream.concat(
-                        topology.subscriptions().durable().stream().map(Subscription::terms),
-                        topology.ownership().definitions().stream().map(SubscriptionDefinition::terms))
-                .filter(SubscriptionTerms::hasMqttName)
-                .map(terms -> new Id(terms.owner(), terms.name()))
-                .filter(this::exists)
-                .collect(Collectors.toCollection(HashSet::new));
+    public CompletableFuture<Void> forEach(Consumer<Id> visitor) {
+        Consumer<SubscriptionTerms> visit = terms -> {
+            Id id = new Id(terms.owner(), terms.name());
+            if (terms.durable() && terms.hasMqttName() && exists(id)) visitor.accept(id);
+        };
+        return slices.eachSubscription(Destination::isTopic, own -> visit.accept(own.terms()))
+                .thenCompose(done -> slices.each(
+                        topology.ownership().definitions().iterator(), defined -> visit.accept(defined.terms())));
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.commit.Slices;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.shard.SimulatedClient;

@@ -2,6 +2,7 @@ package org.larchmq.protocol.mqtt;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.MqttSubscriptions;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.mqtt.message.Publication;
@@ -156,14 +158,18 @@ final class LeaderOperations implements MqttOperations {
 
     @Override
     public CompletableFuture<Orphans> orphans() {
-        return submit(result -> {
-            var all = service.sessions().orphans();
-            List<String> commands = all.stream()
-                    .limit(NAMED_ORPHANS)
-                    .map(services.subscriptions()::deleteCommand)
-                    .toList();
-            result.complete(new Orphans(all.size(), commands));
-        });
+        MqttSubscriptions subscriptions = services.subscriptions();
+        Set<MqttSubscriptions.Id> found = new HashSet<>();
+        List<String> commands = new ArrayList<>();
+        return submit(result -> subscriptions
+                .forEach(each -> {
+                    if (service.sessions().uses(each) || !found.add(each)) return;
+                    if (commands.size() < NAMED_ORPHANS) commands.add(subscriptions.deleteCommand(each));
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure == null) result.complete(new Orphans(found.size(), commands));
+                    else result.completeExceptionally(failure);
+                }));
     }
 
     private <T> CompletableFuture<T> submit(Consumer<CompletableFuture<T>> request) {

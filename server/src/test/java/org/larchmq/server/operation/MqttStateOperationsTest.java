@@ -129,6 +129,8 @@ class MqttStateOperationsTest {
             assertThat(mqtt(broker, "session", "delete", "door", "--dry-run")).contains("0 queued messages");
             try (var member = connect(broker, "member")) {
                 member.subscribe("$share/used/jobs", 1);
+                member.subscribe("$share/used/" + "j".repeat(1_010), 1); // these names are shortened
+                member.subscribe("j".repeat(1_020), 1);
             }
 
             String report = broker.larchmq("check", "mqtt-orphans").out();
@@ -139,7 +141,7 @@ class MqttStateOperationsTest {
                     .forEach(remedy -> broker.larchmq((remedy.group().replace("'", "") + " --yes").split(" ")));
 
             assertThat(broker.larchmq("check", "mqtt-orphans").exitCode()).isZero();
-            assertThat(broker.items("subscription list")).hasSize(2);
+            assertThat(broker.items("subscription list")).hasSize(4);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.access.Identity;
@@ -94,6 +95,13 @@ public final class Session {
     /** Identifies the subscription of a durable filter. */
     public MqttSubscriptions.Id subscriptionOf(SessionFilter filter) {
         return new MqttSubscriptions.Id(filter.topics().isShared() ? "" : clientId, MqttTerms.name(filter.label()));
+    }
+
+    boolean uses(MqttSubscriptions.Id subscription) {
+        Predicate<SessionFilter> matches =
+                each -> isDurable(each) && subscriptionOf(each).equals(subscription);
+        SessionFilter likely = filters.get(subscription.likelyFilter());
+        return (likely != null && matches.test(likely)) || filters().stream().anyMatch(matches);
     }
 
     /** Adds a new filter in memory. It avoids the name of a lost session's subscription, whose messages may be another user's. */

@@ -3,7 +3,6 @@ package org.larchmq.protocol.mqtt.session;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -101,17 +100,12 @@ public final class Sessions {
         return slots;
     }
 
-    /** Returns the subscriptions that no session lists. */
-    public Set<MqttSubscriptions.Id> orphans() {
-        Set<MqttSubscriptions.Id> orphans = services.subscriptions().all();
-        for (SessionSlot slot : slots.values()) {
-            Session session = slot.session();
-            if (session == null) continue;
-            for (SessionFilter filter : session.filters()) {
-                if (session.isDurable(filter)) orphans.remove(session.subscriptionOf(filter));
-            }
-        }
-        return orphans;
+    /** Whether a session has a filter with this subscription. */
+    public boolean uses(MqttSubscriptions.Id subscription) {
+        if (subscription.clientId().isEmpty()) return services.shared().uses(subscription);
+        SessionSlot slot = slots.get(subscription.clientId());
+        Session session = slot == null ? null : slot.session();
+        return session != null && session.uses(subscription);
     }
 
     void remove(String clientId, SessionSlot slot) {

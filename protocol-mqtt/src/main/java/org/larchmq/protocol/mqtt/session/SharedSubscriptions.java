@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.MqttSubscriptions;
+import org.larchmq.broker.session.MqttTerms;
 import org.larchmq.protocol.mqtt.message.TopicFilter;
 
 /**
@@ -30,6 +32,11 @@ public final class SharedSubscriptions {
 
     boolean hasMembers(String filter) {
         return byFilter.containsKey(filter);
+    }
+
+    boolean uses(MqttSubscriptions.Id subscription) {
+        return hasMembers(subscription.likelyFilter())
+                || byFilter.keySet().stream().map(MqttTerms::name).anyMatch(subscription.name()::equals);
     }
 
     /** Returns the members that take the subscription to exist. */

@@ -1,4 +1,4 @@
-package org.larchmq.broker.query;
+package org.larchmq.broker.commit;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
@@ -16,7 +15,7 @@ import org.larchmq.message.ProtocolException;
 
 /** Spreads walks over the turns of the loop: one short slice in each turn, however many walks there are. Shard thread only. */
 public final class Slices {
-    static final int MOST_OBJECTS = 1_000;
+    public static final int MOST_OBJECTS = 1_000;
     private static final long MOST_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
 
     private final Foundation shard;
@@ -30,7 +29,7 @@ public final class Slices {
     }
 
     /** Visits objects, beginning in a later turn. The iterator must tolerate changes between turns. */
-    <T> CompletableFuture<Void> each(Iterator<T> objects, Consumer<T> visit) {
+    public <T> CompletableFuture<Void> each(Iterator<T> objects, Consumer<T> visit) {
         Walk<T> walk = new Walk<>(objects, visit, new CompletableFuture<>());
         walks.add(walk);
         schedule();
@@ -38,7 +37,7 @@ public final class Slices {
     }
 
     /** Visits the subscriptions of the destinations that a test accepts. */
-    CompletableFuture<Void> eachSubscription(Predicate<Destination> which, Consumer<Subscription> visit) {
+    public CompletableFuture<Void> eachSubscription(Predicate<Destination> which, Consumer<Subscription> visit) {
         List<Subscription> found = new ArrayList<>();
         return each(shard.state().inventory().iterator(), destination -> {
                     if (which.test(destination)) found.addAll(destination.subscriptions());
