@@ -103,12 +103,18 @@ public final class Backlogs {
         if (backlog == null
                 || !backlog.limits().drops(subscription.isMqtt())
                 || backlog.fits(subscription, message, isInFlight)) return;
+        // during an import, an MQTT client may have no session yet with which to catch up
+        String limitAndRemedy = subscription.isMqtt()
+                ? "(mqtt.maxQueued, or the topic's limit.*); raise the limit with `larchmq destination set`"
+                : "(limit.whenFull=drop-oldest); repeat this when its consumers have caught up, or raise the limit";
         throw new ProtocolException(
-                ErrorCode.LIMIT_REACHED,
-                "subscription '" + subscription.terms().name() + "' of " + subscription.destination()
-                        + " is full and would drop messages ("
-                        + (subscription.isMqtt() ? "mqtt.maxQueued" : "limit.whenFull=drop-oldest") + ");"
-                        + " repeat this when its consumers have caught up, or raise the limit");
+                ErrorCode.LIMIT_REACHED, describe(subscription) + " is full and would drop messages " + limitAndRemedy);
+    }
+
+    private static String describe(Subscription subscription) {
+        String clientId = subscription.terms().owner();
+        return "subscription '" + subscription.terms().name() + "' of "
+                + (clientId.isEmpty() ? "" : "client '" + clientId + "' to ") + subscription.destination();
     }
 
     /** Finds the topics that drop messages, which they do even when nobody sends to them. */
@@ -262,10 +268,9 @@ public final class Backlogs {
         if (nowNanos - nextMqttWarningNanos < 0) return;
         nextMqttWarningNanos = nowNanos + WARNING_NANOS;
         LOG.warn(
-                "LMQ915 The MQTT subscription of client '{}' to {} is full, and has dropped {} messages so far."
+                "LMQ915 The MQTT {} is full, and has dropped {} of its messages so far."
                         + " Remedy: bring the client back, or raise mqtt.maxQueued and the topic's limits",
-                subscription.terms().owner(),
-                subscription.destination(),
+                describe(subscription),
                 subscription.dropped());
     }
 }

@@ -37,7 +37,10 @@ public record MqttHealth(MqttOperations.Figures figures, MqttOperations.Orphans 
                 orphans.count() > 0,
                 false,
                 "Found " + Words.count(orphans.count(), "MQTT subscription") + " without a session",
-                "Import the missing sessions with the export of the shard 'main'. Otherwise export the messages that you need,"
+                "Import the missing sessions with the export of the shard 'main'; if its messages are imported already, take only"
+                        + " the lines with \"define\":\"mqtt\". If a client has a new session, first let it receive its messages,"
+                        + " stop it, and run 'larchmq mqtt session delete CLIENT_ID', which deletes the new session's filters"
+                        + " and remaining messages. Without such an export, export the messages that you need,"
                         + " run the following, and check again: " + String.join("; ", orphans.deleteCommands()));
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.records.RecordBatch;
@@ -124,9 +125,9 @@ final class CapacityForecast {
     }
 
     /** @throws IllegalArgumentException naming the limit */
-    void store(Definition.MqttRecords records) throws IOException {
+    void store(Definition.MqttRecords records, Consumer<String> warnings) throws IOException {
         if (mqtt == null) mqtt = new MqttForecast(client, brokerSettings);
-        mqtt.add(RecordBatch.decode(records.batch()));
+        mqtt.add(RecordBatch.decode(records.batch()), warnings);
     }
 
     private static boolean isPattern(Address address) {

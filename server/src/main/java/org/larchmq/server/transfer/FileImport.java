@@ -23,6 +23,7 @@ public final class FileImport {
     private final long firstLine;
     private final IntConsumer progress;
     private final long maxMessageBytes;
+    private long lastSessionLine;
 
     /**
      * @param messages           counted once for each subscription that they name, like the lines of an export
@@ -69,6 +70,7 @@ public final class FileImport {
         ImportCheck check = new ImportCheck(client, existing, target, maxMessageBytes, checksCapacity, once(notices));
         Summary found = read(check);
         check.checkOwners(trustsClientIds);
+        lastSessionLine = check.lastSessionLine();
         check.firstErrors().forEach((number, reason) -> notices.accept("line " + number + ": " + reason));
         // the broker has counted without the file's subscriptions and retention
         Summary summary = found.definitions() == 0
@@ -85,7 +87,7 @@ public final class FileImport {
      * @throws IOException naming the line from which to resume
      */
     public Summary run(BooleanSupplier isStopRequested, Consumer<String> notices) throws IOException {
-        return read(new ImportRun(client, existing, target, isStopRequested, once(notices)));
+        return read(new ImportRun(client, existing, target, lastSessionLine, isStopRequested, once(notices)));
     }
 
     /** Both passes find most warnings. */

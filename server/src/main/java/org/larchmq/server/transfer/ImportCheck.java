@@ -60,7 +60,11 @@ final class ImportCheck extends ImportPass {
 
     /** Runs after the last line, because sessions follow their backlogs. */
     void checkOwners(boolean trustsClientIds) throws IOException {
-        owners.refusals(trustsClientIds).forEach(this::invalid);
+        owners.refusals(trustsClientIds, warnings).forEach(this::invalid);
+    }
+
+    long lastSessionLine() {
+        return owners.lastSessionLine();
     }
 
     /** The reasons by line number. */
@@ -92,12 +96,12 @@ final class ImportCheck extends ImportPass {
                     && subscription.selector().length() > BATCH_BYTES / 8)
                 throw new IllegalArgumentException("the selector is longer than 32 KiB");
             definitions.add(definition);
-            if (definition instanceof Definition.MqttRecords records) owners.addSessions(records);
+            if (definition instanceof Definition.MqttRecords records) owners.addSessions(number, records);
             if (capacity == null) return;
             if (definition instanceof Definition.Destination created) capacity.create(created.address());
             if (definition instanceof Definition.Subscription created) capacity.subscribe(created);
             if (definition instanceof Definition.Ids ids) capacity.create(ids.address());
-            if (definition instanceof Definition.MqttRecords records) capacity.store(records);
+            if (definition instanceof Definition.MqttRecords records) capacity.store(records, warnings);
         } catch (IllegalArgumentException e) {
             invalid(number, String.valueOf(e.getMessage()));
         } catch (AdminException e) {

@@ -27,14 +27,18 @@ final class ImportRun extends ImportPass {
     private final AdminClient client;
     private final DefinitionImport definitions;
     private final BooleanSupplier isStopRequested;
+    private final long lastSessionLine;
 
+    /** @param lastSessionLine the last line with MQTT sessions, or 0 */
     ImportRun(
             AdminClient client,
             ExistingData existing,
             @Nullable Address target,
+            long lastSessionLine,
             BooleanSupplier isStopRequested,
             Consumer<String> warnings) {
         super(target);
+        this.lastSessionLine = lastSessionLine;
         this.isStopRequested = isStopRequested;
         this.client = client;
         this.definitions = new DefinitionImport(client, existing, false, warnings);
@@ -109,8 +113,13 @@ final class ImportRun extends ImportPass {
         if (isStopRequested.getAsBoolean()) throw new IOException("the import was interrupted. " + resumeAt(line));
     }
 
+    /** Sessions cannot be stored early: a resumed one ends the QoS 2 exchanges whose messages are missing, which then arrive twice. */
     private String resumeAt(long line) {
-        return "Imported " + Words.count(summary().messages(), "message") + " before that; continue with --from-line "
-                + line;
+        String caution = line > lastSessionLine
+                ? ""
+                : "Keep the file's MQTT clients disconnected until the import is complete: their sessions come last, and a"
+                        + " new session does not receive the imported backlog. ";
+        return caution + "Imported " + Words.count(summary().messages(), "message")
+                + " before that; continue with --from-line " + line;
     }
 }

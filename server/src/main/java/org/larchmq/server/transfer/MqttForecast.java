@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.records.RecordBatch;
@@ -47,7 +48,7 @@ final class MqttForecast {
     }
 
     /** @throws IllegalArgumentException naming the limit */
-    void add(RecordBatch batch) {
+    void add(RecordBatch batch, Consumer<String> warnings) {
         if (!isEnabled) return;
         batch.records().forEach((key, value) -> {
             if (key.startsWith(RecordBatch.SESSION) && keys.add(key)) {
@@ -56,6 +57,8 @@ final class MqttForecast {
                 retainedBytes += value.length - RetainedMessage.HEADER_BYTES;
                 check("mqtt.maxRetained", ++retained, TextValues::wholeNumber);
                 check("mqtt.maxRetainedSize", retainedBytes, Units::sizeBytes);
+            } else if (key.startsWith(RecordBatch.RETAINED)) {
+                warnings.accept(MqttTransfer.KEPT_RETAINED);
             }
         });
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.records.RecordBatch;
@@ -27,13 +28,21 @@ final class MqttOwnerCheck {
     private final Map<String, Long> firstLineByClientId = new TreeMap<>();
     private final Map<String, Identity> ownersInFile = new HashMap<>();
     private final Set<List<String>> resolvedNames = new HashSet<>();
+    private long lastSessionLine;
 
     MqttOwnerCheck(AdminClient client) {
         this.client = client;
     }
 
-    void addSessions(Definition.MqttRecords records) {
+    void addSessions(long line, Definition.MqttRecords records) {
+        int known = ownersInFile.size();
         collectOwners(records, ownersInFile);
+        if (ownersInFile.size() > known) lastSessionLine = line;
+    }
+
+    /** 0 if the file has no sessions. */
+    long lastSessionLine() {
+        return lastSessionLine;
     }
 
     void addMessage(long line, ImportedMessage message) throws IOException {
@@ -50,10 +59,10 @@ final class MqttOwnerCheck {
         }
     }
 
-    /** Returns the reasons by the first line of each backlog. */
-    Map<Long, String> refusals(boolean trustsClientIds) throws IOException {
+    /** Returns the reasons by the first line of each backlog, and warns of sessions that both sides have. */
+    Map<Long, String> refusals(boolean trustsClientIds, Consumer<String> warnings) throws IOException {
         Map<String, Identity> ownersHere = new HashMap<>();
-        if (!firstLineByClientId.isEmpty() && MqttTransfer.hasRecords(client))
+        if ((!firstLineByClientId.isEmpty() || !ownersInFile.isEmpty()) && MqttTransfer.hasRecords(client))
             MqttTransfer.read(client, false, records -> collectOwners(records, ownersHere), unreadable -> {});
         Map<Long, String> refusals = new TreeMap<>();
         firstLineByClientId.forEach((clientId, line) -> {
@@ -69,6 +78,8 @@ final class MqttOwnerCheck {
             refusals.putIfAbsent(
                     line, "the MQTT session '" + clientId + "' belongs to " + describe(here) + ", and " + conflict);
         });
+        if (refusals.isEmpty() && ownersInFile.keySet().stream().anyMatch(ownersHere::containsKey))
+            warnings.accept(MqttTransfer.KEPT_SESSIONS);
         return refusals;
     }
 

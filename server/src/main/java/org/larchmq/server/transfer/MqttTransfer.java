@@ -26,6 +26,13 @@ import org.larchmq.server.process.AdminClient;
 @NullMarked
 final class MqttTransfer {
 
+    static final String KEPT_RETAINED =
+            "Kept the retained MQTT messages that this broker already has for some of the file's topics";
+    static final String KEPT_SESSIONS =
+            "Kept the MQTT sessions that this broker already has for some of the file's client ids. Such a session may not receive"
+                    + " its imported backlog, for example for a filter that it did not have before the import first started."
+                    + " Afterwards, 'larchmq check mqtt-orphans' reports those backlogs and how to recover them";
+
     private static final String AFTER_ALL_KEYS = "~";
 
     interface BatchVisitor {
@@ -151,13 +158,7 @@ final class MqttTransfer {
                     Arrays.copyOfRange(batch, offset, Math.min(batch.length, offset + RecordTransfer.PART_BYTES)));
             result = client.call("mqtt state store", arguments);
         }
-        if (ImportPass.number(result, "existingRetained") > 0)
-            warnings.accept(
-                    "Kept the retained MQTT messages that this broker already has for some of the file's topics");
-        if (ImportPass.number(result, "existingSessions") > 0) {
-            warnings.accept(
-                    "Kept the MQTT sessions that this broker already has for some of the file's client ids. Each receives"
-                            + " the imported backlogs of the filters that it has now, and 'larchmq check mqtt-orphans' reports the others");
-        }
+        if (ImportPass.number(result, "existingRetained") > 0) warnings.accept(KEPT_RETAINED);
+        if (ImportPass.number(result, "existingSessions") > 0) warnings.accept(KEPT_SESSIONS);
     }
 }

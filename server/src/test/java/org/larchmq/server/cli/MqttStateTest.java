@@ -106,9 +106,10 @@ class MqttStateTest {
         try (var running = new AdministeredBroker(
                         directory.resolve("running"), MQTT, "mqtt.maxRetained=1", "mqtt.maxSessions=2")
                 .start()) {
-            ok(running, "import", file);
+            assertThat(ok(running, "import", file).err()).doesNotContain("Kept");
             assertPanelResumes(running);
-            ok(running, "import", file, "--dry-run");
+            assertThat(ok(running, "import", file, "--dry-run").err())
+                    .contains("Kept the MQTT sessions", "Kept the retained MQTT");
             assertThat(ok(running, "import", file).err()).contains("Kept the MQTT sessions", "Kept the retained MQTT");
         }
         try (var off = new AdministeredBroker(directory.resolve("later")).start()) {
@@ -177,6 +178,45 @@ class MqttStateTest {
             awaitDropped(target, 1);
             try (var panel = connect(target, "panel")) {
                 assertThat(List.of(panel.take().text(), panel.take().text())).containsExactly("2", "3");
+            }
+        }
+    }
+
+    @Test
+    void theRemediesRecoverTheBacklogOfAClientThatConnectsDuringAnImport() throws Exception {
+        Path all = directory.resolve("all.jsonl");
+        try (var source = new AdministeredBroker(directory.resolve("source"), MQTT).start()) {
+            leaveBacklog(source);
+            ok(source, "export", "--definitions", "--file=" + all);
+        }
+        try (var target = new AdministeredBroker(directory.resolve("target"), MQTT, "mqtt.maxQueued=2").start()) {
+            assertThat(target.larchmq("import", all.toString()).err())
+                    .contains("of client 'panel'", "destination set", "Keep the file's MQTT clients disconnected")
+                    .doesNotContain("caught up")
+                    .containsPattern("--from-line 5$");
+            try (var panel = connect(target, "panel")) {
+                panel.subscribe("heat", 1);
+                panel.disconnect();
+            }
+            ok(target, "destination", "set", "topic://heat", "mqtt.maxQueued", "5");
+            assertThat(ok(target, "import", all.toString(), "--from-line=5").err())
+                    .containsOnlyOnce("Kept the MQTT sessions")
+                    .contains("before the import first started");
+
+            String marker = "\"define\":\"mqtt\"";
+            assertThat(target.larchmq("check", "mqtt-orphans").out()).contains("mqtt session delete", marker);
+            assertThat(target.call("mqtt session delete", "client", "panel")).containsEntry("count", 0L);
+            var sessions = Files.readAllLines(all).stream()
+                    .filter(line -> line.contains(marker))
+                    .toList();
+            ok(
+                    target,
+                    "import",
+                    Files.write(directory.resolve("sessions.jsonl"), sessions).toString());
+
+            ok(target, "check", "mqtt-orphans");
+            try (var panel = connect(target, "panel")) {
+                for (int i = 1; i <= 5; i++) assertThat(panel.take().text()).isEqualTo("" + i);
             }
         }
     }
