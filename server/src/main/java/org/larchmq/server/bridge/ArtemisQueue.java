@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Inspects a queue through Artemis's Core client, because Artemis commits a send that reaches no queue. The client makes the same
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ArtemisQueue {
     static final String SEPARATOR = "::";
 
+    private static final Logger LOG = LoggerFactory.getLogger(ArtemisQueue.class);
     private static final String PACKAGE = "org.apache.activemq.artemis.";
 
     private final Session session;
@@ -73,6 +76,15 @@ final class ArtemisQueue {
         if (Boolean.FALSE.equals(get(queue, "isEnabled"))) throw discards("is disabled", "enable it");
         if (is(queue, "isPurgeOnNoConsumers") && Objects.equals(get(queue, "getConsumerCount"), 0))
             throw discards("has purge-on-no-consumers and no consumer", "turn that setting off");
+    }
+
+    /** Artemis can delete such a queue during a send. If a consumer then creates it again, no query shows the loss. */
+    void warnIfAutoDeleted() throws JMSException {
+        if (!is(query("queueQuery", name), "isAutoDelete")) return;
+        LOG.warn(
+                "LMQ808 Artemis deletes queue '{}' when it is unused, and can lose a message that is sent at that moment."
+                        + " Remedy: keep a consumer connected, or use a queue that was created without auto-delete",
+                fullName);
     }
 
     /** Throws if the queue keeps acknowledged messages, or would once the consumer has created it. */

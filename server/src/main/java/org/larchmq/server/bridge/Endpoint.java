@@ -66,6 +66,7 @@ final class Endpoint implements AutoCloseable {
         ArtemisQueue queue = new ArtemisQueue(session, destination, clientId);
         Sender sender = new Sender(queue.createProducer(address.name()), queue);
         sender.checkStores();
+        queue.warnIfAutoDeleted();
         return sender;
     }
 
