@@ -109,7 +109,7 @@ final class Observation {
         }
         add("settings for later " + broker.items("destination settings", "destination", "not.yet.used"));
         for (Map<String, Object> each : subscriptions()) {
-            each.keySet().removeAll(List.of("lag", "lagSeconds", "shards"));
+            each.keySet().removeAll(List.of("lag", "lagSeconds", "consumedPerSecond", "shards"));
             add(each.toString());
         }
         for (Map<String, Object> each : broker.items("transactions list"))
