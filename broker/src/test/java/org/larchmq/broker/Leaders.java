@@ -11,7 +11,7 @@ import org.larchmq.broker.state.ShardState;
 /** Reads the state of those brokers that lead their shards. */
 public record Leaders(List<Broker> brokers) {
     public long mqttRecords() {
-        return read(state -> Stream.ofNullable(state.mqttQueue())
+        return read(state -> Stream.ofNullable(state.recordQueue())
                         .map(queue -> queue.onlySubscription().unsettled()))
                 .stream()
                 .mapToLong(count -> count)

@@ -30,8 +30,8 @@ import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.Migration;
-import org.larchmq.broker.session.MqttTerms;
 import org.larchmq.broker.session.PositionRequest;
+import org.larchmq.broker.session.ReservedSubscriptionNames;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views;
@@ -94,11 +94,11 @@ public final class Changes {
     }
 
     /** Like {@link #create}, for a topic that is deleted when unused. */
-    public CompletableFuture<Boolean> createMqttTopic(String name) {
+    public CompletableFuture<Boolean> createOnDemandTopic(String name) {
         return committed(() -> {
             ownership.requireReader(DestinationKind.TOPIC, name);
             boolean isNew = state.find(true, name) == null;
-            rooms.topology().destinations().declareMqttTopic(name);
+            rooms.topology().destinations().declareOnDemandTopic(name);
             return isNew;
         });
     }
@@ -129,8 +129,8 @@ public final class Changes {
             String clientId, ConsumerRequest.Source source, ConsumerRequest.Terms terms, boolean dryRun) {
         Client client = new Errand().client();
         client.clientId(Names.checkClientId(clientId));
-        // an import creates the subscriptions of MQTT sessions
-        if (terms.name().startsWith(Names.MQTT_SUBSCRIPTION_PREFIX)) client.protocol(MqttTerms.PROTOCOL);
+        // an import creates the subscriptions that protocols manage
+        client.protocol(ReservedSubscriptionNames.protocolOf(terms.name()));
         rooms.topology().subscriptions().checkDefinition(client, source, terms);
         return rooms.subscriptions().create(SubscriptionDefinition.of(client, source, terms), dryRun);
     }

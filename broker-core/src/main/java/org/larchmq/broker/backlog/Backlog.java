@@ -14,6 +14,7 @@ import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionPolicy;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Units;
 import org.larchmq.store.io.StoreException;
@@ -192,15 +193,15 @@ public final class Backlog {
     }
 
     /**
-     * Whether a subscription stays within its limits with one more message. Unswept messages count. As in {@link Trim}, those of MQTT
-     * that are in flight count only behind one that waits.
+     * Whether a subscription stays within its limits with one more message. Unswept messages count. As in {@link Trim}, those that
+     * are kept in flight count only behind one that waits.
      */
     boolean fits(Subscription subscription, MessageRef message, boolean isInFlight) {
         sweep();
         catchUp();
         long count = 0;
         long size = sizeOf(message);
-        boolean isCounted = !isInFlight || !subscription.isMqtt();
+        boolean isCounted = !isInFlight || !subscription.has(SubscriptionPolicy.KEEPS_IN_FLIGHT);
         for (LaneMeter meter : meters) {
             long first = meter.firstDroppableFrom(subscription, 0);
             long end = meter.selectedEnd(dispatcher.sweepOf(subscription));
@@ -208,7 +209,9 @@ public final class Backlog {
             if (first < end) size += meter.bytes(subscription, first, end);
             isCounted |= first < meter.end() && meter.priority() == message.priority();
         }
-        return !isCounted || count == 0 || (count < limits.messagesOf(subscription.isMqtt()) && size <= limits.bytes());
+        return !isCounted
+                || count == 0
+                || (count < limits.messagesOf(subscription.isBounded()) && size <= limits.bytes());
     }
 
     /** The size of the largest backlog among the subscriptions that drop messages, if there is a {@code limit.bytes}. */
@@ -219,7 +222,7 @@ public final class Backlog {
 
     /** The subscriptions that drop their oldest messages at a limit. */
     public Stream<Subscription> dropping() {
-        return destination.subscriptions().stream().filter(each -> limits.drops(each.isMqtt()));
+        return destination.subscriptions().stream().filter(each -> limits.drops(each.isBounded()));
     }
 
     /** Says why {@link #admit} has refused a message. */
@@ -321,7 +324,7 @@ public final class Backlog {
         Subscription byBytes = null;
         Subscription byAge = null;
         for (Subscription subscription : destination.subscriptions()) {
-            if (stopsSenders() && limits.drops(subscription.isMqtt())) {
+            if (stopsSenders() && limits.drops(subscription.isBounded())) {
                 messages = Math.max(messages, destination.delayedMessages());
                 continue;
             }

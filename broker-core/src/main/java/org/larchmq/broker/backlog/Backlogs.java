@@ -47,14 +47,14 @@ public final class Backlogs {
     private boolean isLookPlanned;
     private boolean isWorking;
     private long nextWarningNanos;
-    private long nextMqttWarningNanos;
+    private long nextBoundWarningNanos;
 
     public Backlogs(Foundation shard, DestinationPolicy policy, Dispatcher dispatcher) {
         this.shard = shard;
         this.policy = policy;
         this.dispatcher = dispatcher;
         this.nextWarningNanos = shard.clock().nanoTime();
-        this.nextMqttWarningNanos = nextWarningNanos;
+        this.nextBoundWarningNanos = nextWarningNanos;
     }
 
     /** Whether a limit is set for any destination. */
@@ -87,7 +87,7 @@ public final class Backlogs {
     /** Starts the background work after recovery. */
     public void begin() {
         dispatcher.onSweepDue(new SweepScheduler(shard.cycle())::request);
-        dispatcher.onMqttBacklogGrew(this::mqttBacklogGrew);
+        dispatcher.onBoundedBacklogGrew(this::boundedBacklogGrew);
         look();
     }
 
@@ -98,14 +98,16 @@ public final class Backlogs {
 
     /** @param isInFlight whether the message will be flagged as possibly delivered */
     public void requireCapacity(Subscription subscription, MessageRef message, boolean isInFlight) {
-        Backlog backlog =
-                subscription.isMqtt() ? evenWithoutLimits(subscription.destination()) : of(subscription.destination());
+        Backlog backlog = subscription.isBounded()
+                ? evenWithoutLimits(subscription.destination())
+                : of(subscription.destination());
         if (backlog == null
-                || !backlog.limits().drops(subscription.isMqtt())
+                || !backlog.limits().drops(subscription.isBounded())
                 || backlog.fits(subscription, message, isInFlight)) return;
-        // during an import, an MQTT client may have no session yet with which to catch up
-        String limitAndRemedy = subscription.isMqtt()
-                ? "(mqtt.maxQueued, or the topic's limit.*); raise the limit with `larchmq destination set`"
+        // during an import, the client of a managed subscription may have no session yet with which to catch up
+        String limitAndRemedy = subscription.isBounded()
+                ? "(" + BacklogLimits.BOUND.name()
+                        + ", or the topic's limit.*); raise the limit with `larchmq destination set`"
                 : "(limit.whenFull=drop-oldest); repeat this when its consumers have caught up, or raise the limit";
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED, describe(subscription) + " is full and would drop messages " + limitAndRemedy);
@@ -123,28 +125,27 @@ public final class Backlogs {
         if (!hasLimits()) known.clear();
         boolean mayDrop = hasLimits && policy.isSet(DestinationSettings.WHEN_FULL);
         for (Destination destination : shard.state().destinations()) {
-            if (destination.isTopic() && (mayDrop || hasMqttBacklog(destination))) due.add(destination);
+            if (destination.isTopic() && (mayDrop || hasBoundedBacklog(destination))) due.add(destination);
         }
         if (!due.isEmpty()) start();
     }
 
-    private static boolean hasMqttBacklog(Destination destination) {
-        for (Subscription each : destination.subscriptions()) if (each.isMqtt() && each.unsettled() > 0) return true;
+    private static boolean hasBoundedBacklog(Destination destination) {
+        for (Subscription each : destination.subscriptions()) if (each.isBounded() && each.unsettled() > 0) return true;
         return false;
     }
 
-    /** Senders know nothing of {@code mqtt.maxQueued}, so that it costs them nothing. */
-    private void mqttBacklogGrew(Subscription subscription) {
+    /** Senders know nothing of a subscription's own bound, so that it costs them nothing. */
+    private void boundedBacklogGrew(Subscription subscription) {
         Destination topic = subscription.destination();
-        if (subscription.unsettled() <= policy.of(topic, DestinationSettings.MQTT_MAX_QUEUED) && of(topic) == null)
-            return;
+        if (subscription.unsettled() <= policy.of(topic, BacklogLimits.BOUND) && of(topic) == null) return;
         if (topic.subscriptions().size() > FEW_SUBSCRIPTIONS) tendNextRound(topic);
         else if (due.add(topic)) start();
     }
 
-    /** Like {@link #of}, but also for a topic whose only limit is that of its MQTT subscriptions. */
-    public Backlog withMqttLimit(Destination destination) {
-        return hasMqttBacklog(destination) ? evenWithoutLimits(destination) : of(destination);
+    /** Like {@link #of}, but also for a topic whose only limit is that of its bounded subscriptions. */
+    public Backlog withSubscriptionBounds(Destination destination) {
+        return hasBoundedBacklog(destination) ? evenWithoutLimits(destination) : of(destination);
     }
 
     private Backlog evenWithoutLimits(Destination destination) {
@@ -203,7 +204,7 @@ public final class Backlogs {
         for (int i = 0; i < DESTINATIONS_PER_STEP && !due.isEmpty(); i++) {
             Destination destination = due.iterator().next();
             due.remove(destination);
-            Backlog backlog = isGone(destination) ? null : withMqttLimit(destination);
+            Backlog backlog = isGone(destination) ? null : withSubscriptionBounds(destination);
             if (backlog == null || tend(backlog)) continue;
             due.add(destination);
             break;
@@ -217,7 +218,7 @@ public final class Backlogs {
         boolean isSwept = backlog.sweep();
         if (!backlog.catchUp()) return false; // nothing is dropped on a guess
         if (backlog.limits().dropsOldest() || backlog.limits().hasAge()) tendNextRound(backlog);
-        if (!backlog.limits().dropsOldest() && !hasMqttBacklog(backlog.destination())) return isSwept;
+        if (!backlog.limits().dropsOldest() && !hasBoundedBacklog(backlog.destination())) return isSwept;
         Trim trim = new Trim(backlog, dispatcher, shard.clock().currentTimeMillis());
         try {
             trim.run().forEach(this::dropped);
@@ -249,9 +250,9 @@ public final class Backlogs {
         subscription.countDropped(messages);
         shard.cycle().schedule();
         long now = shard.clock().nanoTime();
-        if (subscription.isMqtt()) {
-            shard.state().inventory().noteMqttDrop(subscription, now);
-            warnOfMqtt(subscription, now);
+        if (subscription.isBounded()) {
+            shard.state().inventory().noteBoundedDrop(subscription, now);
+            warnOfBound(subscription, now);
             return;
         }
         if (now - nextWarningNanos < 0) return;
@@ -264,9 +265,9 @@ public final class Backlogs {
                 topic.droppedMessages());
     }
 
-    private void warnOfMqtt(Subscription subscription, long nowNanos) {
-        if (nowNanos - nextMqttWarningNanos < 0) return;
-        nextMqttWarningNanos = nowNanos + WARNING_NANOS;
+    private void warnOfBound(Subscription subscription, long nowNanos) {
+        if (nowNanos - nextBoundWarningNanos < 0) return;
+        nextBoundWarningNanos = nowNanos + WARNING_NANOS;
         LOG.warn(
                 "LMQ915 The MQTT {} is full, and has dropped {} of its messages so far."
                         + " Remedy: bring the client back, or raise mqtt.maxQueued and the topic's limits",

@@ -13,6 +13,7 @@ import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.MemoryQueue;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionPolicy;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -75,10 +76,10 @@ final class LaneMeter {
         return new WaitingMessage(subscription, lane.priority(), queueOffset, inMemory);
     }
 
-    /** Skips the settled messages, and those of MQTT that are in flight, which they stay while their client is away. */
+    /** Skips the settled messages, and those that stay in flight while their client is away. */
     long firstDroppableFrom(Subscription subscription, long queueOffset) {
         Cursor cursor = cursor(subscription);
-        return subscription.isMqtt()
+        return subscription.has(SubscriptionPolicy.KEEPS_IN_FLIGHT)
                 ? cursor.firstUndeliveredFrom(queueOffset)
                 : cursor.firstUnsettledFrom(queueOffset);
     }

@@ -44,8 +44,8 @@ final class Trim {
     Map<Subscription, Integer> run() {
         for (Subscription subscription : backlog.destination().subscriptions()) {
             if (isSpent()) break;
-            if (limits.drops(subscription.isMqtt())
-                    && (!onlyCounts() || subscription.unsettled() > limits.messagesOf(subscription.isMqtt())))
+            if (limits.drops(subscription.isBounded())
+                    && (!onlyCounts() || subscription.unsettled() > limits.messagesOf(subscription.isBounded())))
                 trim(subscription);
         }
         settling.write();
@@ -68,7 +68,7 @@ final class Trim {
         long[] ends = meters.stream()
                 .mapToLong(meter -> Math.min(meter.visibleEnd(), meter.selectedEnd(sweep)))
                 .toArray();
-        long maxMessages = limits.messagesOf(subscription.isMqtt());
+        long maxMessages = limits.messagesOf(subscription.isBounded());
         while (!isSpent()) {
             int occupiedLanes = 0;
             int lastOccupied = 0;
@@ -86,7 +86,7 @@ final class Trim {
             if (!limits.hasAge() && messages <= maxMessages && bytes <= limits.bytes()) return;
             work += WORK_OF_A_READ;
             // thousands of absent devices can share a topic, and must not each read its messages
-            if (subscription.isMqtt() && occupiedLanes == 1 && messages > maxMessages) {
+            if (subscription.isBounded() && occupiedLanes == 1 && messages > maxMessages) {
                 heads[lastOccupied] =
                         dropUnread(subscription, meters.get(lastOccupied), heads[lastOccupied], messages - maxMessages);
                 continue;
@@ -120,7 +120,7 @@ final class Trim {
         dispatcher.trace(
                 TraceEvent.Type.DROPPED,
                 victim,
-                victim.subscription().isMqtt() ? "the MQTT subscription is full" : "limit.whenFull=drop-oldest");
+                victim.subscription().isBounded() ? "the subscription is full" : "limit.whenFull=drop-oldest");
         settling.settle(victim);
         dropped.merge(victim.subscription(), 1, Integer::sum);
     }

@@ -21,9 +21,10 @@ import org.larchmq.broker.delivery.GroupClaims;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.Handling;
-import org.larchmq.broker.session.MqttTerms;
+import org.larchmq.broker.session.ReservedSubscriptionNames;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
@@ -179,7 +180,7 @@ public final class SessionConsumers {
 
     /** Using the name of a subscription for another topic deletes it, just as unsubscribing does. Returns it; null for none. */
     private Subscription checkMayEnd(boolean durable, String name, boolean isGlobal) {
-        MqttTerms.checkMayUse(client, name);
+        ReservedSubscriptionNames.checkMayUse(client, name);
         Subscription existing = room.shard.state().findSubscription(durable, client.subscriptionOwner(isGlobal), name);
         if (existing != null) destinations.require(Permission.CONSUME, existing.destination());
         return existing;
@@ -318,7 +319,8 @@ public final class SessionConsumers {
         }
         Runnable answer = () -> {
             if (takesCreditBack) consumer.revokeCredit();
-            if (client.isMqtt() && consumer.holdsAllUnsettled()) output.answered(requestId, Answer.Fact.END_OF_QUEUE);
+            if (client.has(ClientPolicy.DRAIN_REPORTS_END) && consumer.holdsAllUnsettled())
+                output.answered(requestId, Answer.Fact.END_OF_QUEUE);
             else output.doneWhenDelivered(requestId);
         };
         long awaited = consumer.canTake()

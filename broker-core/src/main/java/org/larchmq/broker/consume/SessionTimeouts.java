@@ -11,6 +11,7 @@ import org.larchmq.broker.delivery.ConsumerHold;
 import org.larchmq.broker.delivery.Redeliveries;
 import org.larchmq.broker.delivery.RedeliveryRules;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Traffic;
@@ -60,9 +61,8 @@ public final class SessionTimeouts {
         this.redeliveries = redeliveries;
     }
 
-    /** MQTT requires redelivery to the same session, and RocketMQ has timeouts of its own. */
     public boolean isEnforced() {
-        return !client.isMqtt() && !isRocketMq();
+        return !client.has(ClientPolicy.NO_ACKNOWLEDGEMENT_TIMEOUT);
     }
 
     private boolean isRocketMq() {

@@ -91,7 +91,7 @@ public final class Dispatcher implements DeliveryTurn {
     private Runnable whenDelayed = () -> {};
     private boolean toldOfDelayed;
     private java.util.function.Consumer<SubscriptionSweep> whenSweepDue = sweep -> {};
-    private java.util.function.Consumer<Subscription> whenMqttBacklogGrew = subscription -> {};
+    private java.util.function.Consumer<Subscription> whenBoundedBacklogGrew = subscription -> {};
     private long workBegan = Selector.workSoFar(); // of all brokers of the process
 
     public Dispatcher(
@@ -341,13 +341,13 @@ public final class Dispatcher implements DeliveryTurn {
         whenSweepDue.accept(sweep);
     }
 
-    /** @param listener called when an MQTT subscription has new messages, however they have arrived */
-    public void onMqttBacklogGrew(java.util.function.Consumer<Subscription> listener) {
-        whenMqttBacklogGrew = listener;
+    /** @param listener called when a bounded subscription has new messages, however they have arrived */
+    public void onBoundedBacklogGrew(java.util.function.Consumer<Subscription> listener) {
+        whenBoundedBacklogGrew = listener;
     }
 
-    void mqttBacklogGrew(Subscription subscription) {
-        whenMqttBacklogGrew.accept(subscription);
+    void boundedBacklogGrew(Subscription subscription) {
+        whenBoundedBacklogGrew.accept(subscription);
     }
 
     // ---- reservations

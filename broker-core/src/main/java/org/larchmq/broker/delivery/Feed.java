@@ -392,7 +392,7 @@ public final class Feed {
     /** The state has noted something: new messages, or the end of the subscription. */
     void collectNews() {
         interest.collect();
-        if (subscription.isMqtt() && !subscription.isGone()) dispatcher.mqttBacklogGrew(subscription);
+        if (subscription.isBounded() && !subscription.isGone()) dispatcher.boundedBacklogGrew(subscription);
         if (sweep != null && !subscription.isGone()) dispatcher.sweepDue(sweep);
         if (subscription.isGone()) dispatcher.forget(this);
         else if (!consumers.isEmpty() || lastValues != null) dispatcher.ready(this);

@@ -15,6 +15,7 @@ import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionPolicy;
 import org.larchmq.broker.state.Traffic;
 import org.larchmq.broker.trace.Tracer;
 import org.larchmq.message.Trail;
@@ -199,8 +200,9 @@ public final class Redeliveries {
         }
         long attempted = consumer.lastHanded();
         // An implicit group exists only while its consumers do, so it could not wait for a redelivery delay.
-        // Devices lose their connections routinely, and MQTT requires the original order afterwards.
-        if (held.isHeld(attempted) && !consumer.isOrdered() && !subscription.isMqtt())
+        if (held.isHeld(attempted)
+                && !consumer.isOrdered()
+                && !subscription.has(SubscriptionPolicy.DISCONNECT_COUNTS_NO_ATTEMPT))
             giveBackOne(consumer, attempted, OnReturn.causedBy(CONNECTION_LOST));
         long from = held.firstSequence();
         long to = held.nextSequence();

@@ -59,7 +59,7 @@ final class MessageCollector implements Search.Collector {
 
     @Override
     public boolean includes(Destination destination) {
-        return !destination.isMqttQueue() && query.scope().test(destination.kind(), destination.name());
+        return !destination.isRecordQueue() && query.scope().test(destination.kind(), destination.name());
     }
 
     @Override

@@ -32,7 +32,7 @@ public sealed interface DeduplicationEntry extends Entry {
     EntryKind IDS_RETIRED = new EntryKind(
                     124,
                     "IDS_RETIRED",
-                    "ids 4, fingerprints 16 each: ids of an unused MQTT topic, combined with its name, enter the window 2147483647",
+                    "ids 4, fingerprints 16 each: ids of an unused on-demand topic, combined with its name, enter the window 2147483647",
                     IdsRetired::decode)
             .since(FeatureLevel.V3);
 

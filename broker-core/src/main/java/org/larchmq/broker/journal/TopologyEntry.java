@@ -49,11 +49,11 @@ public sealed interface TopologyEntry extends Entry {
                     DefaultRetentionEnabled::decode)
             .since(FeatureLevel.V2);
 
-    EntryKind MQTT_TOPIC_CREATED = new EntryKind(
+    EntryKind ON_DEMAND_TOPIC_CREATED = new EntryKind(
                     123,
-                    "MQTT_TOPIC_CREATED",
+                    "ON_DEMAND_TOPIC_CREATED",
                     "topicId 4, name: like DESTINATION_CREATED, for a topic that is deleted when unused unless its settings say otherwise",
-                    in -> new MqttTopicCreated(in.getInt(), in.getShortString()))
+                    in -> new OnDemandTopicCreated(in.getInt(), in.getShortString()))
             .since(FeatureLevel.V3);
 
     List<EntryKind> KINDS = List.of(
@@ -65,7 +65,7 @@ public sealed interface TopologyEntry extends Entry {
             GROUP_CREATED,
             SELECTOR_CHANGED,
             DEFAULT_RETENTION_ENABLED,
-            MQTT_TOPIC_CREATED);
+            ON_DEMAND_TOPIC_CREATED);
 
     /** A queue or topic exists from now on. A queue's one subscription has the queue's id. */
     record DestinationCreated(int destinationId, DestinationKind destinationKind, String name)
@@ -85,11 +85,11 @@ public sealed interface TopologyEntry extends Entry {
         }
     }
 
-    /** An MQTT client has named a new topic. */
-    record MqttTopicCreated(int topicId, String name) implements TopologyEntry {
+    /** A client has named a new topic, which is by default deleted when unused. */
+    record OnDemandTopicCreated(int topicId, String name) implements TopologyEntry {
         @Override
         public EntryKind kind() {
-            return MQTT_TOPIC_CREATED;
+            return ON_DEMAND_TOPIC_CREATED;
         }
 
         @Override

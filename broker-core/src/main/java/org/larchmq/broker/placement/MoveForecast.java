@@ -16,6 +16,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.ownership.MoveOrder;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.retention.RetentionQuota;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
@@ -30,7 +31,7 @@ import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
 
 /**
- * Estimates what a move would drop or reorder. {@code retention.size}, the limits of {@code drop-oldest} and of MQTT, and the
+ * Estimates what a move would drop or reorder. {@code retention.size}, the limits of {@code drop-oldest} and of bounded subscriptions, and the
  * broker's bounds on retention count per shard, so the new owners can exceed them.
  */
 @NullMarked
@@ -108,10 +109,10 @@ final class MoveForecast {
             Retention retention = each.retention();
             if (retention != null)
                 found.add(usage(each, DestinationSettings.RETENTION_SIZE, retention.bytes(), retention.messages()));
-            Backlog backlog = rooms.guard().backlogs().withMqttLimit(each);
+            Backlog backlog = rooms.guard().backlogs().withSubscriptionBounds(each);
             if (backlog == null || backlog.dropping().findAny().isEmpty()) continue;
-            long queued = largest(backlog.dropping().filter(one -> one.isMqtt() && one.isDurable()));
-            found.add(usage(each, DestinationSettings.MQTT_MAX_QUEUED, queued, queued));
+            long queued = largest(backlog.dropping().filter(one -> one.isBounded() && one.isDurable()));
+            found.add(usage(each, BacklogLimits.BOUND, queued, queued));
             long messages = largest(backlog.dropping());
             found.add(usage(each, DestinationSettings.LIMIT_MESSAGES, messages, messages));
             found.add(usage(each, DestinationSettings.LIMIT_BYTES, backlog.measureBytes(), messages));
@@ -233,7 +234,7 @@ final class MoveForecast {
         long dropped = Math.max(1, Math.round((double) messages * excess / used(partitions, shard -> true)));
         long enough = any.limit * partitions.size();
         String value = any.setting.equals(DestinationSettings.LIMIT_MESSAGES.name())
-                        || any.setting.equals(DestinationSettings.MQTT_MAX_QUEUED.name())
+                        || any.setting.equals(BacklogLimits.BOUND.name())
                 ? Long.toString(enough)
                 : Units.size(enough).replace(" ", "");
         return Optional.of(

@@ -110,8 +110,8 @@ final class MoveReceiver {
         boolean isTopic = named.kind() != DestinationRef.Kind.QUEUE;
         if (isTopic && GroupTopicNames.isRetry(named.name()))
             return groupTopics.openRetries(named.name()).destination();
-        if (named.kind() == DestinationRef.Kind.MQTT_TOPIC)
-            topology.destinations().declareMqttTopic(named.name());
+        if (named.kind() == DestinationRef.Kind.ON_DEMAND_TOPIC)
+            topology.destinations().declareOnDemandTopic(named.name());
         else topology.destinations().declare(isTopic, named.name());
         Destination destination = state.find(isTopic, named.name());
         if (named.kind() == DestinationRef.Kind.TOPIC_WITH_RETENTION)

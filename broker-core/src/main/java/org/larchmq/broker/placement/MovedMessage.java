@@ -46,12 +46,12 @@ record MovedMessage(
             TOPIC,
             TOPIC_WITH_RETENTION,
             PATTERN,
-            MQTT_TOPIC
+            ON_DEMAND_TOPIC
         }
 
         static DestinationRef of(Destination destination) {
             Kind kind = destination.isTopic() ? Kind.TOPIC : Kind.QUEUE;
-            if (destination.isCreatedByMqtt()) kind = Kind.MQTT_TOPIC;
+            if (destination.isOnDemand()) kind = Kind.ON_DEMAND_TOPIC;
             if (destination.hasDefaultRetention()) kind = Kind.TOPIC_WITH_RETENTION;
             return new DestinationRef(destination.isPattern() ? Kind.PATTERN : kind, destination.name());
         }

@@ -24,7 +24,7 @@ final class OwnerPreparation {
     private static final String QUEUE = "q";
     private static final String TOPIC = "t";
     private static final String TOPIC_WITH_RETENTION = "r";
-    private static final String MQTT_TOPIC = "m";
+    private static final String ON_DEMAND_TOPIC = "m";
 
     private final ShardState state;
     private final Ownership ownership;
@@ -77,7 +77,7 @@ final class OwnerPreparation {
     private void declare(String item) {
         String name = item.substring(1);
         if (!ownership.routes().route(name).finalOwners().contains(ownership.self())) return;
-        if (item.startsWith(MQTT_TOPIC)) destinations.declareMqttTopic(name);
+        if (item.startsWith(ON_DEMAND_TOPIC)) destinations.declareOnDemandTopic(name);
         else destinations.declare(!item.startsWith(QUEUE), name);
         if (item.startsWith(TOPIC_WITH_RETENTION)) destinations.enableDefaultRetention(state.find(true, name));
     }
@@ -85,6 +85,6 @@ final class OwnerPreparation {
     private static String kindOf(Destination destination) {
         if (!destination.isTopic()) return QUEUE;
         if (destination.hasDefaultRetention()) return TOPIC_WITH_RETENTION;
-        return destination.isCreatedByMqtt() ? MQTT_TOPIC : TOPIC;
+        return destination.isOnDemand() ? ON_DEMAND_TOPIC : TOPIC;
     }
 }

@@ -42,7 +42,7 @@ public final class DestinationPolicy {
 
     private static final Effective DEFAULT_RETENTION =
             new Effective(DestinationSettings.RETENTION_TIME, "3d", "default for RocketMQ topics");
-    private static final Effective MQTT_LIFETIME =
+    private static final Effective ON_DEMAND_LIFETIME =
             new Effective(DestinationSettings.DELETE_UNUSED_AFTER, "10min", "default for MQTT topics");
     private static final Effective ONE_QUEUE =
             new Effective(DestinationSettings.ROCKETMQ_QUEUES, "1", "fixed for retry and dead-letter topics");
@@ -65,8 +65,8 @@ public final class DestinationPolicy {
     private long changesSeen;
     private boolean pausesAny;
     private Predicate<String> hasDefaultRetention = topic -> false;
-    private Set<String> withMqttSubscriptions = Set.of();
-    private Predicate<String> isCreatedByMqtt = topic -> false;
+    private Set<String> withBoundedSubscriptions = Set.of();
+    private Predicate<String> isOnDemand = topic -> false;
 
     /** @param origin where the value comes from, in the words of an operator */
     public record Effective(DestinationSetting<?> setting, String text, String origin) {}
@@ -149,15 +149,15 @@ public final class DestinationPolicy {
         hasDefaultRetention = topics;
     }
 
-    /** @param topics tells by name which topics MQTT has created */
-    public void mqttDefaultsOf(Predicate<String> topics) {
-        isCreatedByMqtt = topics;
+    /** @param topics tells by name which topics were created on demand */
+    public void onDemandDefaultsOf(Predicate<String> topics) {
+        isOnDemand = topics;
         remembered = new IdentityHashMap<>();
     }
 
-    /** Whether MQTT has created a topic, and no rule decides how long it stays. */
-    public boolean hasMqttLifetime(Destination topic) {
-        return topic.isCreatedByMqtt() && isDefault(topic, MQTT_LIFETIME.setting) && !isDeclared(topic);
+    /** Whether a topic was created on demand, and no rule decides how long it stays. */
+    public boolean hasOnDemandLifetime(Destination topic) {
+        return topic.isOnDemand() && isDefault(topic, ON_DEMAND_LIFETIME.setting) && !isDeclared(topic);
     }
 
     /** Discards the cached values of a destination whose defaults have changed. */
@@ -187,7 +187,7 @@ public final class DestinationPolicy {
                     .findFirst();
         }
         if (pattern.isTopic()) return Optional.empty();
-        if (setting == DestinationSettings.MQTT_MAX_QUEUED)
+        if (setting == BacklogLimits.BOUND)
             return Optional.of(prefix + "MQTT subscribes only to topics. Write topic://" + pattern.name());
         if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
             return Optional.of(
@@ -404,10 +404,10 @@ public final class DestinationPolicy {
      * Sets an earlier configuration, whose values apply where the present one would delete data.
      *
      * @param earlier null for none
-     * @param subscribedByMqtt the topics and patterns in which a lower limit would drop the messages of an MQTT subscription
+     * @param boundedTopics the topics and patterns in which a lower limit would drop the messages of a bounded subscription
      */
-    void fallBackTo(BrokerSettings.Destinations earlier, Set<String> subscribedByMqtt) {
-        withMqttSubscriptions = subscribedByMqtt;
+    void fallBackTo(BrokerSettings.Destinations earlier, Set<String> boundedTopics) {
+        withBoundedSubscriptions = boundedTopics;
         remembered = new IdentityHashMap<>();
         former = null;
         if (earlier == null) return;
@@ -428,7 +428,7 @@ public final class DestinationPolicy {
         var now = resolve(configured.ofAll(), configuredRules, isTopic, destination, isPattern);
         return LossPrevention.SETTINGS.stream()
                 .filter(new LossPrevention(texts(before.values()), texts(now.values()))
-                        .settingsToKeep(isTopic, isTopic && withMqttSubscriptions.contains(destination))::contains)
+                        .settingsToKeep(isTopic, isTopic && withBoundedSubscriptions.contains(destination))::contains)
                 .map(before::get)
                 .map(each -> new Effective(each.setting, each.text, each.origin + " (former configuration)"))
                 .toList();
@@ -448,8 +448,8 @@ public final class DestinationPolicy {
             if (text != null) found.put(setting, new Effective(setting, text, "all destinations"));
             else if (setting == DEFAULT_RETENTION.setting && isTopic && hasDefaultRetention.test(destination))
                 found.put(setting, DEFAULT_RETENTION);
-            else if (setting == MQTT_LIFETIME.setting && isTopic && isCreatedByMqtt.test(destination))
-                found.put(setting, MQTT_LIFETIME);
+            else if (setting == ON_DEMAND_LIFETIME.setting && isTopic && isOnDemand.test(destination))
+                found.put(setting, ON_DEMAND_LIFETIME);
             else found.put(setting, new Effective(setting, setting.defaultText(), DEFAULT_ORIGIN));
         }
         take(isPattern ? rules.covering(destination) : rules.of(isTopic, destination), "rule ", found);

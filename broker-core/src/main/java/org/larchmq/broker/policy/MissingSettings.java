@@ -103,13 +103,13 @@ public final class MissingSettings {
     private void configurePolicy() {
         if (!differsFromCluster) missing.keySet().removeAll(configured.keySet());
         Map<String, String> former = differsFromCluster ? missing : wantedRecords();
-        if (hasFormerValues()) policy.fallBackTo(ConfigurationRecords.decode(former), subscribedByMqtt());
+        if (hasFormerValues()) policy.fallBackTo(ConfigurationRecords.decode(former), boundedTopics());
         else policy.fallBackTo(null, Set.of());
     }
 
-    private Set<String> subscribedByMqtt() {
+    private Set<String> boundedTopics() {
         return state.destinations().stream()
-                .filter(each -> each.subscriptions().stream().anyMatch(Subscription::isMqtt))
+                .filter(each -> each.subscriptions().stream().anyMatch(Subscription::isBounded))
                 .map(Destination::name)
                 .collect(Collectors.toSet());
     }

@@ -15,7 +15,6 @@ import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
-import org.larchmq.broker.session.MqttTerms;
 import org.larchmq.broker.session.PositionAnswer;
 import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.PositionRequest.Commit;
@@ -24,6 +23,7 @@ import org.larchmq.broker.session.PositionRequest.Fail;
 import org.larchmq.broker.session.PositionRequest.FindTime;
 import org.larchmq.broker.session.PositionRequest.Open;
 import org.larchmq.broker.session.PositionRequest.Read;
+import org.larchmq.broker.session.ReservedSubscriptionNames;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.SessionDestinations;
@@ -172,7 +172,7 @@ public final class SessionPositions {
     }
 
     private @Nullable Subscription group(Destination topic, PositionRequest request) {
-        MqttTerms.checkMayUse(client, request.group());
+        ReservedSubscriptionNames.checkMayUse(client, request.group());
         Subscription group =
                 request.group().isEmpty() ? null : shard.state().findSubscription(true, "", request.group());
         return group != null && group.destination() == topic ? group : null;

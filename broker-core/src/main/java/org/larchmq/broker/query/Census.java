@@ -14,9 +14,11 @@ import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Peak;
+import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionPolicy;
 
 /**
  * Adds up the backlog of all destinations. A few are counted for each question. With many, one walk serves all questions of some
@@ -85,7 +87,7 @@ public final class Census {
                             tally.heldOrBlockedKeys,
                             tally.keyWarning,
                             tally.staleGroup,
-                            recentMqttDrop(),
+                            recentBoundedDrop(),
                             hung.description(),
                             tally.failures.result(shard.journal().supports(FeatureLevel.V4)));
                     lastNanos = shard.clock().nanoTime();
@@ -95,9 +97,9 @@ public final class Census {
     }
 
     /** Brokers below feature level 3 cannot read the check that reports it. */
-    private String recentMqttDrop() {
+    private String recentBoundedDrop() {
         if (!shard.journal().supports(FeatureLevel.V3)) return "";
-        return shard.state().inventory().mqttDropSince(shard.clock().nanoTime() - RECENT_DROP_NANOS);
+        return shard.state().inventory().boundedDropSince(shard.clock().nanoTime() - RECENT_DROP_NANOS);
     }
 
     private final class Tally {
@@ -146,11 +148,10 @@ public final class Census {
 
     /** Some devices are always away, and would hide a stalled consumer. A backlog that can grow without bound still counts. */
     private boolean isOfAbsentDevice(Subscription subscription) {
-        return subscription.isMqtt()
+        return subscription.has(SubscriptionPolicy.EXPECTS_ABSENCE)
                 && !subscription.terms().shared()
                 && dispatcher.consumers(subscription) == 0
-                && policy.of(subscription.destination(), DestinationSettings.MQTT_MAX_QUEUED)
-                        != DestinationSettings.NO_LIMIT;
+                && policy.of(subscription.destination(), BacklogLimits.BOUND) != DestinationSettings.NO_LIMIT;
     }
 
     /** Brokers below feature level 3 cannot read the check that reports it. */

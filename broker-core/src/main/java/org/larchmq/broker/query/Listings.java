@@ -33,6 +33,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionPolicy;
 import org.larchmq.broker.state.SubscriptionTerms;
 import org.larchmq.broker.state.Traffic.Event;
 import org.larchmq.message.ErrorCode;
@@ -242,13 +243,13 @@ public final class Listings {
                 unacknowledged,
                 DestinationRates.inPerSecond(destination),
                 DestinationRates.outPerSecond(destination),
-                policy.hasMqttLifetime(destination)
+                policy.hasOnDemandLifetime(destination)
                         && !destination.hasDurableSubscriptions()
                         && destination.delayedMessages() == 0
                         && destination.positions() == null
                         && (destination.retention() == null
                                 || destination.retention().messages() == 0),
-                destination.isCreatedByMqtt(),
+                destination.isOnDemand(),
                 postponed,
                 circuit);
     }
@@ -276,7 +277,7 @@ public final class Listings {
 
     private static String clientIdOf(Subscription subscription) {
         SubscriptionTerms terms = subscription.terms();
-        return terms.name().isEmpty() && !subscription.isMqtt() ? "" : terms.owner();
+        return terms.name().isEmpty() && !subscription.has(SubscriptionPolicy.LISTED_BY_CLIENT_ID) ? "" : terms.owner();
     }
 
     private SubscriptionView view(Subscription subscription) {

@@ -101,17 +101,18 @@ final class RecordQueue {
     }
 
     private void append(String key, byte[] value) {
-        if (shard.state().mqttQueue() == null) {
+        if (shard.state().recordQueue() == null) {
             shard.journal()
                     .append(new DestinationCreated(
-                            shard.state().nextId(), DestinationKind.QUEUE, Destination.STORED_MQTT_QUEUE));
+                            shard.state().nextId(), DestinationKind.QUEUE, Destination.STORED_RECORD_QUEUE));
         }
-        int id = shard.state().mqttQueue().id();
+        int id = shard.state().recordQueue().id();
         long offset = shard.state().nextQueueOffset(id, StoredRecord.PRIORITY);
         MessageRef message =
                 StoredRecord.encode(key, value, offset, shard.clock().currentTimeMillis());
         shard.journal()
-                .appendAccepted(new MessageStored().set(id, 0, offset, false, Destination.STORED_MQTT_QUEUE, message));
+                .appendAccepted(
+                        new MessageStored().set(id, 0, offset, false, Destination.STORED_RECORD_QUEUE, message));
         replace(key, offset);
     }
 
@@ -143,7 +144,7 @@ final class RecordQueue {
     private void settle(TreeSet<Long> offsets) {
         OffsetRanges ranges = new OffsetRanges();
         offsets.forEach(ranges::add);
-        int subscriptionId = shard.state().mqttQueue().onlySubscription().id();
+        int subscriptionId = shard.state().recordQueue().onlySubscription().id();
         Settled.appendTo(shard.journal(), subscriptionId, StoredRecord.PRIORITY, ranges);
     }
 
@@ -166,7 +167,7 @@ final class RecordQueue {
     }
 
     private @Nullable Lane lane() {
-        Destination queue = shard.state().mqttQueue();
+        Destination queue = shard.state().recordQueue();
         return queue == null ? null : queue.lane(StoredRecord.PRIORITY);
     }
 }

@@ -71,7 +71,7 @@ public final class MessageSources {
                 ErrorCode.ILLEGAL_STATE,
                 address + " has no retention; to retain future messages, run 'larchmq destination set " + address
                         + " retention.time 7d'"
-                        + (destination.isCreatedByMqtt()
+                        + (destination.isOnDemand()
                                 ? ". For MQTT's retained messages, use 'larchmq mqtt retained'"
                                 : ""));
     }

@@ -34,6 +34,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionPolicy;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -288,9 +289,9 @@ public final class SeekHandler {
         private List<String> limitWarnings(long replayed, List<Long> queueOffsets) {
             long messages = subscription.unsettled() + replayed;
             BacklogLimits limits = policy.backlogLimits(subscription.destination());
-            boolean isMqtt = subscription.isMqtt();
+            boolean isBounded = subscription.isBounded();
             List<DestinationSetting<Long>> reached = new ArrayList<>();
-            if (messages >= limits.messagesOf(isMqtt)) reached.add(limits.messageSetting(isMqtt));
+            if (messages >= limits.messagesOf(isBounded)) reached.add(limits.messageSetting(isBounded));
             if (messages * (retention.bytes() / retention.messages()) >= limits.bytes())
                 reached.add(DestinationSettings.LIMIT_BYTES);
             if (ageMillis(queueOffsets) >= limits.ageMillis()) reached.add(DestinationSettings.LIMIT_AGE);
@@ -311,9 +312,9 @@ public final class SeekHandler {
         }
 
         private String effectOf(BacklogLimits limits) {
-            if (!limits.drops(subscription.isMqtt())) return ", so producers are refused until it has drained";
-            // replayed messages count as delivered before, which in MQTT means in flight
-            return subscription.isMqtt()
+            if (!limits.drops(subscription.isBounded())) return ", so producers are refused until it has drained";
+            // replayed messages count as delivered before, and so as in flight
+            return subscription.has(SubscriptionPolicy.KEEPS_IN_FLIGHT)
                     ? "; it keeps the replayed messages, but drops the oldest of those that wait behind them beyond that limit"
                     : ", so its oldest messages are dropped";
         }

@@ -13,6 +13,7 @@ import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
@@ -183,10 +184,11 @@ public final class Admission {
         return checkWindow(destination, "the bridge");
     }
 
-    /** Only a QoS 2 publication of MQTT has a unique key, on which its retransmission relies. */
+    /** Only a QoS 2 publication has a unique key, on which its retransmission relies. */
     private Answer.Refused checkExactlyOnce(Client client, Destination destination, MessageRef message) {
         int headers = message.buffer().get(MessageLayout.headersAt(message.at()));
-        boolean isQos2 = (headers & MessageLayout.FOREIGN_ID_IS_UNIQUE) != 0 && client.isMqtt();
+        boolean isQos2 =
+                (headers & MessageLayout.FOREIGN_ID_IS_UNIQUE) != 0 && client.has(ClientPolicy.RELIES_ON_DEDUPLICATION);
         return isQos2 ? checkWindow(destination, "QoS 2") : null;
     }
 

@@ -206,7 +206,7 @@ public final class Deduplicator {
 
     /** Adds exported {@link RetiredIds}, and returns how many did not fit. It can be repeated. */
     long importRetiredIds(byte[] fingerprints) {
-        shard.journal().require(FeatureLevel.V3, "importing the deduplication IDs of MQTT topics");
+        shard.journal().require(FeatureLevel.V3, "importing the deduplication IDs of deleted topics");
         List<Fingerprint> missing = windows.missing(RetiredIds.WINDOW, DeduplicationWindows.decode(fingerprints));
         int excess = (int) Math.max(0, missing.size() - Math.max(0, maxIds - windows.size()));
         for (int from = excess; from < missing.size(); from += BLOCK_IDS) {

@@ -30,7 +30,7 @@ public sealed interface Answer
     /** Answers that say one thing. */
     enum Fact implements Answer {
         DONE,
-        /** A browser has seen the whole queue, or a drained MQTT consumer holds all that is left of its subscription. */
+        /** A browser has seen the whole queue, or see {@link ClientPolicy#DRAIN_REPORTS_END}. */
         END_OF_QUEUE,
         /** The untracked consumer is open, but its topic's redelivery rules apply only to one that acknowledges. */
         TRACKING_ADVISED,

@@ -1,5 +1,6 @@
 package org.larchmq.broker.session;
 
+import java.util.Set;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Identity;
 import org.larchmq.message.ErrorCode;
@@ -24,6 +25,7 @@ public final class Client {
     private boolean ended;
     private String product = "";
     private String protocol = NATIVE_PROTOCOL;
+    private Set<ClientPolicy> policies = ClientPolicy.of(NATIVE_PROTOCOL);
     private long sent;
     private boolean usesCredit;
     private boolean wantsPositions;
@@ -85,12 +87,13 @@ public final class Client {
         return protocol;
     }
 
-    public boolean isMqtt() {
-        return protocol.startsWith(MqttTerms.PROTOCOL);
+    public boolean has(ClientPolicy policy) {
+        return policies.contains(policy);
     }
 
     public void protocol(String name) {
         protocol = name;
+        policies = ClientPolicy.of(name);
     }
 
     /**

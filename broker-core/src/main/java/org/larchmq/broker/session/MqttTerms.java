@@ -7,9 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.ConsumerRequest.Terms;
-import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
-import org.larchmq.message.ProtocolException;
 
 /** The terms of MQTT subscriptions. Their reserved names identify them on every shard, and after a restart or an import. */
 @NullMarked
@@ -43,14 +41,5 @@ public final class MqttTerms {
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every JDK has SHA-256", e);
         }
-    }
-
-    /** @throws ProtocolException if a client of another protocol names an MQTT subscription */
-    public static void checkMayUse(Client client, String subscription) {
-        if (client.isMqtt() || !subscription.startsWith(Names.MQTT_SUBSCRIPTION_PREFIX)) return;
-        throw new ProtocolException(
-                ErrorCode.ILLEGAL_STATE,
-                "subscription names that begin with '" + Names.MQTT_SUBSCRIPTION_PREFIX
-                        + "' are reserved for MQTT sessions; choose another name");
     }
 }

@@ -4,7 +4,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** The limits of one destination, each {@link DestinationSettings#NO_LIMIT} when it is not set. Not for applications. */
 @NullMarked
-public record BacklogLimits(long messages, long bytes, long ageMillis, boolean dropsOldest, long mqttMessages) {
+public record BacklogLimits(long messages, long bytes, long ageMillis, boolean dropsOldest, long bound) {
+    /** The message limit that a bounded subscription has in addition to those of its topic. */
+    public static final DestinationSetting<Long> BOUND = DestinationSettings.MQTT_MAX_QUEUED;
+
     /** The effective settings of a destination. */
     public interface Settings {
         <T> T get(DestinationSetting<T> setting);
@@ -16,26 +19,26 @@ public record BacklogLimits(long messages, long bytes, long ageMillis, boolean d
                 settings.get(DestinationSettings.LIMIT_BYTES),
                 settings.get(DestinationSettings.LIMIT_AGE),
                 isTopic && settings.get(DestinationSettings.WHEN_FULL) == DestinationSettings.WhenFull.DROP_OLDEST,
-                settings.get(DestinationSettings.MQTT_MAX_QUEUED));
+                settings.get(BOUND));
     }
 
     /** Whether a subscription drops its oldest messages at these limits, instead of stopping senders. */
-    public boolean drops(boolean isMqtt) {
-        return dropsOldest || (isMqtt && mqttMessages != DestinationSettings.NO_LIMIT);
+    public boolean drops(boolean isBounded) {
+        return dropsOldest || (isBounded && bound != DestinationSettings.NO_LIMIT);
     }
 
-    public long messagesOf(boolean isMqtt) {
-        return isMqtt ? Math.min(messages, mqttMessages) : messages;
+    public long messagesOf(boolean isBounded) {
+        return isBounded ? Math.min(messages, bound) : messages;
     }
 
     /** The setting that gives {@link #messagesOf(boolean)} its value. */
-    public DestinationSetting<Long> messageSetting(boolean isMqtt) {
-        return messagesOf(isMqtt) < messages ? DestinationSettings.MQTT_MAX_QUEUED : DestinationSettings.LIMIT_MESSAGES;
+    public DestinationSetting<Long> messageSetting(boolean isBounded) {
+        return messagesOf(isBounded) < messages ? BOUND : DestinationSettings.LIMIT_MESSAGES;
     }
 
     /** Whether a subscription has any limit. */
-    public boolean applyTo(boolean isMqtt) {
-        return hasAny() || messagesOf(isMqtt) != DestinationSettings.NO_LIMIT;
+    public boolean applyTo(boolean isBounded) {
+        return hasAny() || messagesOf(isBounded) != DestinationSettings.NO_LIMIT;
     }
 
     public boolean hasAny() {

@@ -5,7 +5,6 @@ import static org.larchmq.broker.settings.DestinationSettings.EXPIRY_QUEUE;
 import static org.larchmq.broker.settings.DestinationSettings.LIMIT_AGE;
 import static org.larchmq.broker.settings.DestinationSettings.LIMIT_BYTES;
 import static org.larchmq.broker.settings.DestinationSettings.LIMIT_MESSAGES;
-import static org.larchmq.broker.settings.DestinationSettings.MQTT_MAX_QUEUED;
 import static org.larchmq.broker.settings.DestinationSettings.NO_LIMIT;
 import static org.larchmq.broker.settings.DestinationSettings.RETENTION_SIZE;
 import static org.larchmq.broker.settings.DestinationSettings.RETENTION_TIME;
@@ -33,7 +32,7 @@ public final class LossPrevention {
             LIMIT_BYTES,
             LIMIT_AGE,
             WHEN_FULL,
-            MQTT_MAX_QUEUED);
+            BacklogLimits.BOUND);
 
     private final Map<String, String> former;
     private final Map<String, String> current;
@@ -45,7 +44,7 @@ public final class LossPrevention {
     }
 
     /** Returns the settings that must keep their former values. */
-    public Set<DestinationSetting<?>> settingsToKeep(boolean isTopic, boolean hasMqttSubscription) {
+    public Set<DestinationSetting<?>> settingsToKeep(boolean isTopic, boolean hasBoundedSubscription) {
         Set<DestinationSetting<?>> kept = new HashSet<>();
         // none means unlimited in one retention setting but off in both, so they are kept as a pair
         if (shortensRetention()) {
@@ -54,10 +53,10 @@ public final class LossPrevention {
         if (shrinks(DEDUPLICATION_WINDOW)) kept.add(DEDUPLICATION_WINDOW);
         if (shrinks(TIME_TO_LIVE)) kept.add(TIME_TO_LIVE);
         if (value(current, EXPIRY_QUEUE).isEmpty()) kept.add(EXPIRY_QUEUE);
-        if (isTopic && shrinks(MQTT_MAX_QUEUED)) kept.add(MQTT_MAX_QUEUED);
+        if (isTopic && shrinks(BacklogLimits.BOUND)) kept.add(BacklogLimits.BOUND);
         boolean dropsOldest = isTopic && value(current, WHEN_FULL) == WhenFull.DROP_OLDEST;
         if (dropsOldest) kept.add(WHEN_FULL);
-        if (dropsOldest || (hasMqttSubscription && value(current, MQTT_MAX_QUEUED) != NO_LIMIT)) {
+        if (dropsOldest || (hasBoundedSubscription && value(current, BacklogLimits.BOUND) != NO_LIMIT)) {
             for (var limit : List.of(LIMIT_MESSAGES, LIMIT_BYTES, LIMIT_AGE)) if (shrinks(limit)) kept.add(limit);
         }
         kept.removeIf(setting -> value(former, setting).equals(value(current, setting)));

@@ -368,7 +368,7 @@ public final class Shard {
     }
 
     private void watchUse(Destination created) {
-        if (created.isCreatedByMqtt()) unused.schedule();
+        if (created.isOnDemand()) unused.schedule();
     }
 
     private void watchFailures(Destination destination) {

@@ -23,22 +23,22 @@ public final class Destination {
 
     /** The reserved topic that retains trace events. */
     public static final String TRACE_TOPIC = "$larchmq.trace";
-    /** What reports call the internal queue of MQTT's records. Clients may have an ordinary queue of this name. */
-    public static final String MQTT_QUEUE = "$larchmq.mqtt";
+    /** What reports call the internal queue of protocol records. Clients may have an ordinary queue of this name. */
+    public static final String RECORD_QUEUE = "$larchmq.mqtt";
     /** Its name in the log. No release lets a client use a control character, so no older queue can pass for it. */
-    public static final String STORED_MQTT_QUEUE = "\0" + MQTT_QUEUE;
+    public static final String STORED_RECORD_QUEUE = "\0" + RECORD_QUEUE;
 
     /** Added to the kind in a record. */
-    private static final int PATTERN_FLAG = 0x80, DEFAULT_RETENTION_FLAG = 0x40, MQTT_FLAG = 0x20;
+    private static final int PATTERN_FLAG = 0x80, DEFAULT_RETENTION_FLAG = 0x40, ON_DEMAND_FLAG = 0x20;
 
     private final int id;
     private final DestinationKind kind;
     private final String name;
     private final boolean isPattern;
-    private final boolean isMqttQueue;
+    private final boolean isRecordQueue;
     private long confirmedEarlyUpTo;
     private boolean hasDefaultRetention;
-    private boolean isCreatedByMqtt;
+    private boolean isOnDemand;
     private final Lane[] lanes = new Lane[PRIORITIES];
     private final List<Subscription> subscriptions = new ArrayList<>(1);
     private final Earnings.Account earned = new Earnings.Account();
@@ -64,8 +64,8 @@ public final class Destination {
     Destination(int id, DestinationKind kind, String name, boolean isPattern) {
         this.id = id;
         this.kind = kind;
-        this.isMqttQueue = name.equals(STORED_MQTT_QUEUE);
-        this.name = isMqttQueue ? MQTT_QUEUE : name;
+        this.isRecordQueue = name.equals(STORED_RECORD_QUEUE);
+        this.name = isRecordQueue ? RECORD_QUEUE : name;
         this.isPattern = isPattern;
     }
 
@@ -88,9 +88,9 @@ public final class Destination {
         out.putInt(id)
                 .putByte(kind.number()
                         | (isPattern ? PATTERN_FLAG : 0)
-                        | (isCreatedByMqtt ? MQTT_FLAG : 0)
+                        | (isOnDemand ? ON_DEMAND_FLAG : 0)
                         | (hasDefaultRetention ? DEFAULT_RETENTION_FLAG : 0))
-                .putShortString(isMqttQueue ? STORED_MQTT_QUEUE : name);
+                .putShortString(isRecordQueue ? STORED_RECORD_QUEUE : name);
     }
 
     static Destination decode(ByteReader in) {
@@ -98,21 +98,21 @@ public final class Destination {
         int kind = in.getUnsignedByte();
         Destination decoded = new Destination(
                 id,
-                DestinationKind.of(kind & ~(PATTERN_FLAG | MQTT_FLAG | DEFAULT_RETENTION_FLAG)),
+                DestinationKind.of(kind & ~(PATTERN_FLAG | ON_DEMAND_FLAG | DEFAULT_RETENTION_FLAG)),
                 in.getShortString(),
                 (kind & PATTERN_FLAG) != 0);
         decoded.hasDefaultRetention = (kind & DEFAULT_RETENTION_FLAG) != 0;
-        decoded.isCreatedByMqtt = (kind & MQTT_FLAG) != 0;
+        decoded.isOnDemand = (kind & ON_DEMAND_FLAG) != 0;
         return decoded;
     }
 
     /** Whether this topic is deleted when unused, unless its settings say otherwise. */
-    public boolean isCreatedByMqtt() {
-        return isCreatedByMqtt;
+    public boolean isOnDemand() {
+        return isOnDemand;
     }
 
-    void markAsCreatedByMqtt() {
-        isCreatedByMqtt = true;
+    void markAsOnDemand() {
+        isOnDemand = true;
     }
 
     /** Whether this topic retains messages for later consumer groups, unless its settings say otherwise. */
@@ -369,9 +369,9 @@ public final class Destination {
         return isTopic() && !isPattern() && name.startsWith(prefix);
     }
 
-    /** See {@link ShardState#mqttQueue}. */
-    public boolean isMqttQueue() {
-        return isMqttQueue;
+    /** See {@link ShardState#recordQueue}. */
+    public boolean isRecordQueue() {
+        return isRecordQueue;
     }
 
     public boolean isTraceTopic() {

@@ -24,11 +24,11 @@ final class Directory {
     private final Set<Integer> deleted = new HashSet<>();
 
     /** It is in neither the maps nor the inventory. */
-    private Destination mqttQueue;
+    private Destination recordQueue;
 
     /** Null when there is none. */
     Destination find(int id) {
-        return mqttQueue != null && mqttQueue.id() == id ? mqttQueue : byId.get(id);
+        return recordQueue != null && recordQueue.id() == id ? recordQueue : byId.get(id);
     }
 
     /** Null when there is none. */
@@ -36,15 +36,15 @@ final class Directory {
         return (topic ? topicsByName : queuesByName).get(name);
     }
 
-    Destination mqttQueue() {
-        return mqttQueue;
+    Destination recordQueue() {
+        return recordQueue;
     }
 
     Collection<Destination> all() {
-        if (mqttQueue == null) return visible();
+        if (recordQueue == null) return visible();
         List<Destination> all = new ArrayList<>(byId.size() + 1);
         all.addAll(byId.values());
-        all.add(mqttQueue);
+        all.add(recordQueue);
         return all;
     }
 
@@ -69,10 +69,10 @@ final class Directory {
     }
 
     void add(Destination destination) {
-        if (destination.isMqttQueue()) {
+        if (destination.isRecordQueue()) {
             Destination standIn = byId.remove(destination.id());
             if (standIn != null) inventory.remove(standIn);
-            mqttQueue = destination;
+            recordQueue = destination;
             changed.add(destination);
             return;
         }
@@ -85,7 +85,7 @@ final class Directory {
     }
 
     void remove(Destination destination) {
-        if (destination == mqttQueue) mqttQueue = null;
+        if (destination == recordQueue) recordQueue = null;
         if (byId.remove(destination.id()) != null) inventory.remove(destination);
         patterns.remove(destination);
         if (!destination.isPattern()) (destination.isTopic() ? topicsByName : queuesByName).remove(destination.name());

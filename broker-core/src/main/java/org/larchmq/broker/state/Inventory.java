@@ -16,8 +16,8 @@ public final class Inventory implements Iterable<Destination> {
     private final Traffic traffic = new Traffic();
     private int temporaries;
     private boolean counting;
-    private String lastMqttDrop = "";
-    private long lastMqttDropNanos;
+    private String lastBoundedDrop = "";
+    private long lastBoundedDropNanos;
 
     void add(Destination destination) {
         int slot = free.isEmpty() ? slots.size() : free.pop();
@@ -72,13 +72,13 @@ public final class Inventory implements Iterable<Destination> {
     }
 
     /** The note outlives the subscription, which may end with its connection. */
-    public void noteMqttDrop(Subscription subscription, long nowNanos) {
-        lastMqttDrop = subscription.destination().name();
-        lastMqttDropNanos = nowNanos;
+    public void noteBoundedDrop(Subscription subscription, long nowNanos) {
+        lastBoundedDrop = subscription.destination().name();
+        lastBoundedDropNanos = nowNanos;
     }
 
-    /** The topic or pattern whose MQTT subscription has last dropped a message; empty if none has since a time. */
-    public String mqttDropSince(long nanos) {
-        return lastMqttDropNanos - nanos >= 0 ? lastMqttDrop : "";
+    /** The topic or pattern whose bounded subscription has last dropped a message; empty if none has since a time. */
+    public String boundedDropSince(long nanos) {
+        return lastBoundedDropNanos - nanos >= 0 ? lastBoundedDrop : "";
     }
 }

@@ -293,12 +293,12 @@ public final class ShardState implements StateMachine {
         return directory.find(topic, name);
     }
 
-    /** The queue of MQTT's records; null until the first is written. No name finds it, and no setting or placement applies to it. */
-    public Destination mqttQueue() {
-        return directory.mqttQueue();
+    /** The queue of protocol records; null until the first is written. No name finds it, and no setting or placement applies to it. */
+    public Destination recordQueue() {
+        return directory.recordQueue();
     }
 
-    /** All but the {@link #mqttQueue}. */
+    /** All but the {@link #recordQueue}. */
     public Collection<Destination> destinations() {
         return directory.visible();
     }

@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
+import java.util.Set;
 import org.larchmq.broker.journal.OffsetRanges;
 
 /**
@@ -20,7 +21,7 @@ public final class Subscription {
     private Interest<?> interest;
     private boolean gone;
     private boolean isGroup;
-    private boolean isMqtt;
+    private Set<SubscriptionPolicy> policies;
     private long dropped;
 
     private Subscription(int id, Destination destination, SubscriptionTerms terms, boolean durable, long beganAt) {
@@ -29,7 +30,7 @@ public final class Subscription {
         this.terms = terms;
         this.durable = durable;
         this.beganAt = beganAt;
-        this.isMqtt = terms.hasMqttName();
+        this.policies = terms.isManaged() ? SubscriptionPolicy.MANAGED : SubscriptionPolicy.STANDARD;
     }
 
     /** The one of a queue. */
@@ -58,14 +59,18 @@ public final class Subscription {
         return isGroup;
     }
 
-    /** Whether it belongs to an MQTT session, so that {@code mqtt.maxQueued} applies. */
-    public boolean isMqtt() {
-        return isMqtt;
+    public boolean has(SubscriptionPolicy policy) {
+        return policies.contains(policy);
+    }
+
+    /** See {@link SubscriptionPolicy#BOUNDED}. */
+    public boolean isBounded() {
+        return has(SubscriptionPolicy.BOUNDED);
     }
 
     /** For a subscription without a name, which ends with its consumer. */
-    public void markAsMqtt() {
-        isMqtt = true;
+    public void policies(Set<SubscriptionPolicy> ofItsClient) {
+        policies = ofItsClient;
     }
 
     /** Messages that it has lost to a limit since this broker began to serve. */

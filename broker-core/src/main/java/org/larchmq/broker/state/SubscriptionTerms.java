@@ -31,8 +31,8 @@ public record SubscriptionTerms(
         return new SubscriptionTerms(owner, name, durable, shared, noLocal, other);
     }
 
-    /** Whether it has one of the names that are reserved for MQTT. */
-    public boolean hasMqttName() {
+    /** Whether a protocol manages it as part of a client's session, which its reserved name shows. */
+    public boolean isManaged() {
         return name.startsWith(Names.MQTT_SUBSCRIPTION_PREFIX);
     }
 

@@ -50,7 +50,7 @@ final class Topology implements StatePart {
         nextId = Math.max(nextId, id);
     }
 
-    /** Whether nothing was ever made, but for stand-ins and MQTT's queue: then a segment's head knows more. */
+    /** Whether nothing was ever made, but for stand-ins and the record queue: then a segment's head knows more. */
     boolean hasOnlyStandIns() {
         return directory.all().isEmpty()
                 ? nextId == 1
@@ -64,8 +64,8 @@ final class Topology implements StatePart {
             add(created.destinationId(), created.destinationKind(), created.name());
         } else if (entry instanceof TopologyEntry.PatternCreated created) {
             add(new Destination(created.destinationId(), DestinationKind.TOPIC, created.pattern(), true));
-        } else if (entry instanceof TopologyEntry.MqttTopicCreated created) {
-            add(created.topicId(), DestinationKind.TOPIC, created.name()).markAsCreatedByMqtt();
+        } else if (entry instanceof TopologyEntry.OnDemandTopicCreated created) {
+            add(created.topicId(), DestinationKind.TOPIC, created.name()).markAsOnDemand();
         } else if (entry instanceof DestinationDeleted gone) {
             Destination destination = directory.find(gone.destinationId());
             if (destination != null) remove(destination);
@@ -137,12 +137,12 @@ final class Topology implements StatePart {
      * Makes a queue for the messages of a destination whose own entry repair has given up. No other cause leaves a stored
      * message without its destination, unless that was temporary.
      *
-     * @param publisher null for none. MQTT's records name their queue here, which no client can imitate
+     * @param publisher null for none. Protocol records name their queue here, which no client can imitate
      */
     void standInIfLost(int id, String publisher) {
         if (id <= 0 || directory.find(id) != null) return;
-        boolean isMqttRecord = Destination.STORED_MQTT_QUEUE.equals(publisher);
-        add(id, DestinationKind.QUEUE, isMqttRecord ? Destination.STORED_MQTT_QUEUE : Destination.STAND_IN_PREFIX + id);
+        boolean isRecord = Destination.STORED_RECORD_QUEUE.equals(publisher);
+        add(id, DestinationKind.QUEUE, isRecord ? Destination.STORED_RECORD_QUEUE : Destination.STAND_IN_PREFIX + id);
     }
 
     Destination add(Destination destination) {

@@ -44,7 +44,7 @@ public final class MqttSubscriptionView implements MqttSubscriptions {
     public CompletableFuture<Void> forEach(Consumer<Id> visitor) {
         Consumer<SubscriptionTerms> visit = terms -> {
             Id id = new Id(terms.owner(), terms.name());
-            if (terms.durable() && terms.hasMqttName() && exists(id)) visitor.accept(id);
+            if (terms.durable() && terms.isManaged() && exists(id)) visitor.accept(id);
         };
         return slices.eachSubscription(Destination::isTopic, own -> visit.accept(own.terms()))
                 .thenCompose(done -> slices.each(

@@ -12,8 +12,9 @@ import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.ConsumerRequest;
-import org.larchmq.broker.session.MqttTerms;
+import org.larchmq.broker.session.ReservedSubscriptionNames;
 import org.larchmq.broker.topology.BacklogDeletion;
 import org.larchmq.broker.topology.Topology;
 import org.larchmq.message.DestinationKind;
@@ -67,7 +68,7 @@ public final class SessionSubscriptions {
                 isGlobal,
                 found -> answerWhenDone(
                         requestId,
-                        client.isMqtt()
+                        client.has(ClientPolicy.MANAGES_SUBSCRIPTIONS)
                                 ? coordinator.abandon(found, cause)
                                 : coordinator.delete(found.name(), cause, false),
                         () -> authorizer.deleted(found)));
@@ -90,7 +91,7 @@ public final class SessionSubscriptions {
                 ownership.definition(new SubscriptionName(client.subscriptionOwner(isGlobal), name));
         if (found == null) return false;
         handle(requestId, () -> {
-            MqttTerms.checkMayUse(client, name);
+            ReservedSubscriptionNames.checkMayUse(client, name);
             authorizer.checkUse(found);
             request.accept(found);
         });
@@ -135,8 +136,8 @@ public final class SessionSubscriptions {
 
         @Override
         public void checkCreate(SubscriptionDefinition wanted, boolean topicExists, boolean replaces) {
-            // its MQTT session may have been deleted during the wait, and would leave the subscription behind
-            if (client.isMqtt() && client.hasEnded())
+            // the protocol's session may have been deleted during the wait, and would leave the subscription behind
+            if (client.has(ClientPolicy.MANAGES_SUBSCRIPTIONS) && client.hasEnded())
                 throw new ProtocolException(ErrorCode.STOPPING, "the connection has ended");
             if (replaces && !mayReplace)
                 throw new ProtocolException(
@@ -144,7 +145,8 @@ public final class SessionSubscriptions {
                         "the durable " + wanted.name() + " has just been changed; try again");
             if (!topicExists && !wanted.isPattern() && !GroupTopicNames.isDeadLetters(wanted.topic())) {
                 guard.require(Permission.CREATE, DestinationKind.TOPIC, wanted.topic());
-                if (client.isMqtt()) topology.destinations().prepareMqttTopic(wanted.topic());
+                if (client.has(ClientPolicy.CREATES_TOPICS_ON_DEMAND))
+                    topology.destinations().prepareOnDemandTopic(wanted.topic());
                 else topology.destinations().checkCreatable(DestinationKind.TOPIC, wanted.topic());
             }
             if (replaces) return;

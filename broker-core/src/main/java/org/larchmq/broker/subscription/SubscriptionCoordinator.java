@@ -179,7 +179,7 @@ public final class SubscriptionCoordinator {
     }
 
     /**
-     * Deletes a subscription for a caller who knows that it is unused, as MQTT does. Completes once the decision is durable and the
+     * Deletes a subscription for a caller who knows that it is unused. Completes once the decision is durable and the
      * reachable shards have seen it; the others follow when they return.
      */
     CompletableFuture<Long> abandon(SubscriptionDefinition existing, String cause) {

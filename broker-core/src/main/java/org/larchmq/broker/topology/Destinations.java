@@ -5,7 +5,7 @@ import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.TopologyEntry.DefaultRetentionEnabled;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
-import org.larchmq.broker.journal.TopologyEntry.MqttTopicCreated;
+import org.larchmq.broker.journal.TopologyEntry.OnDemandTopicCreated;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
@@ -21,14 +21,14 @@ public final class Destinations {
     private final ShardState state;
     private final Journal journal;
     private final ForeignNameGuard names;
-    private final MqttTopics mqttTopics;
+    private final OnDemandTopics onDemandTopics;
     private Consumer<Destination> whenCreated = destination -> {};
 
     public Destinations(BrokerSettings settings, ShardState state, Journal journal) {
         this.settings = settings;
         this.state = state;
         this.journal = journal;
-        this.mqttTopics = new MqttTopics(state, settings.limits().maxDestinations());
+        this.onDemandTopics = new OnDemandTopics(state, settings.limits().maxDestinations());
         this.names = new ForeignNameGuard(settings.destinations(), state);
     }
 
@@ -61,31 +61,31 @@ public final class Destinations {
         return settings.destinations().createOnFirstUse();
     }
 
-    MqttTopics mqttTopics() {
-        return mqttTopics;
+    OnDemandTopics onDemandTopics() {
+        return onDemandTopics;
     }
 
-    /** Like {@link #checkCreatable}, but ActiveMQ's syntax means nothing in MQTT, and unused topics may be evicted. */
-    public void prepareMqttTopic(String name) {
+    /** Like {@link #checkCreatable}, but ActiveMQ's syntax means nothing, and unused topics may be evicted. */
+    public void prepareOnDemandTopic(String name) {
         if (TemporaryDestinations.isReserved(name)) throw noTemporary(name);
         checkCreatesOnFirstUse(DestinationKind.TOPIC, name);
-        mqttTopics.makeRoom();
+        onDemandTopics.makeRoom();
     }
 
-    /** Returns a topic, and creates a missing one as MQTT's, whatever the limits. */
-    Destination openMqttTopic(String name) {
+    /** Returns a topic, and creates a missing one on demand, whatever the limits. */
+    Destination openOnDemandTopic(String name) {
         if (state.find(true, name) != null || !journal.supports(FeatureLevel.V3)) return openOwnTopic(name);
         int id = state.nextId();
-        journal.append(new MqttTopicCreated(id, name));
+        journal.append(new OnDemandTopicCreated(id, name));
         Destination topic = state.destination(id);
-        mqttTopics.add(topic);
+        onDemandTopics.add(topic);
         whenCreated.accept(topic);
         return topic;
     }
 
-    /** Like {@link #declare}, for a topic that MQTT has created on another shard or broker. */
-    public void declareMqttTopic(String name) {
-        if (checkDeclarable(true, name)) openMqttTopic(name);
+    /** Like {@link #declare}, for a topic that was created on demand on another shard or broker. */
+    public void declareOnDemandTopic(String name) {
+        if (checkDeclarable(true, name)) openOnDemandTopic(name);
     }
 
     public void checkCreatable(DestinationKind kind, String name) {

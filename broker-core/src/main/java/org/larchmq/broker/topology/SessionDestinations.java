@@ -18,6 +18,7 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.BrokerSession.TopicUse;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
@@ -68,11 +69,11 @@ public final class SessionDestinations {
             if (!deleted.kind().isTemporary()) client.output().destinationDeleted(deleted.kind(), deleted.name());
         }
 
-        /** A native or MQTT client never closes a handle, so one counts only if a send on it could not create the destination again. */
+        /** A handle that is never closed counts only if a send on it could not create the destination again. */
         @Override
         protected boolean isInUse() {
             Destination destination = permit.destination();
-            return !(client.protocol().equals(Client.NATIVE_PROTOCOL) || client.isMqtt())
+            return !client.has(ClientPolicy.KEEPS_HANDLES_OPEN)
                     || !topology.destinations().createsOnFirstUse()
                     || !guard.allows(Permission.CREATE, destination.kind(), destination.name());
         }
@@ -183,9 +184,10 @@ public final class SessionDestinations {
     }
 
     private Destination create(DestinationKind kind, String name) {
-        if (!kind.isTopic() || !client.isMqtt()) return topology.destinations().open(kind, name);
-        topology.destinations().prepareMqttTopic(name);
-        return topology.destinations().openMqttTopic(name);
+        if (!kind.isTopic() || !client.has(ClientPolicy.CREATES_TOPICS_ON_DEMAND))
+            return topology.destinations().open(kind, name);
+        topology.destinations().prepareOnDemandTopic(name);
+        return topology.destinations().openOnDemandTopic(name);
     }
 
     private void checkMayCreate(DestinationKind kind, String name) {

@@ -21,14 +21,16 @@ import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
-import org.larchmq.broker.session.MqttTerms;
+import org.larchmq.broker.session.ReservedSubscriptionNames;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionPolicy;
 import org.larchmq.broker.state.SubscriptionTerms;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -115,7 +117,7 @@ public final class TopicSubscriptions {
             var own = new SubscriptionTerms(client.publisher(), "", false, false, noLocal, selector);
             Subscription inherited = resumable.reclaim(client, request, topic, own);
             Subscription opened = inherited != null ? inherited : create(topic, own, token);
-            if (client.isMqtt()) opened.markAsMqtt();
+            if (client.has(ClientPolicy.MANAGES_SUBSCRIPTIONS)) opened.policies(SubscriptionPolicy.MANAGED);
             return opened;
         }
         checkRequest(client, topic.kind(), asked);
@@ -225,7 +227,7 @@ public final class TopicSubscriptions {
 
     static void checkRequest(Client client, DestinationKind kind, ConsumerRequest.Terms asked) {
         String name = asked.name();
-        MqttTerms.checkMayUse(client, name);
+        ReservedSubscriptionNames.checkMayUse(client, name);
         if (name.isEmpty() || name.length() > Names.MAX_NAME_BYTES) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,

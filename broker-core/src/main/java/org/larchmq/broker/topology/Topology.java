@@ -106,8 +106,8 @@ public final class Topology {
 
     private Destination openTopicOf(SubscriptionDefinition definition) {
         if (definition.isPattern()) return patterns.open(definition.topic());
-        return definition.terms().hasMqttName()
-                ? destinations.openMqttTopic(definition.topic())
+        return definition.terms().isManaged()
+                ? destinations.openOnDemandTopic(definition.topic())
                 : destinations.openOwnTopic(definition.topic());
     }
 

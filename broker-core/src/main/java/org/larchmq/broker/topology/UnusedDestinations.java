@@ -36,7 +36,7 @@ public final class UnusedDestinations {
     private final Foundation shard;
     private final DestinationPolicy policy;
     private final Topology topology;
-    private final MqttTopics mqttTopics;
+    private final OnDemandTopics onDemandTopics;
     private final RetiredIds retiredIds;
     private final Map<Destination, Idle> idle = new HashMap<>();
     private final ArrayDeque<Destination> unvisited = new ArrayDeque<>(0);
@@ -46,19 +46,19 @@ public final class UnusedDestinations {
         this.shard = shard;
         this.policy = policy;
         this.topology = topology;
-        this.mqttTopics = topology.destinations().mqttTopics();
+        this.onDemandTopics = topology.destinations().onDemandTopics();
         this.retiredIds = new RetiredIds(shard.state());
-        mqttTopics.evictWith(this::evict);
-        policy.mqttDefaultsOf(name -> {
+        onDemandTopics.evictWith(this::evict);
+        policy.onDemandDefaultsOf(name -> {
             Destination topic = shard.state().find(true, name);
-            return topic != null && topic.isCreatedByMqtt();
+            return topic != null && topic.isOnDemand();
         });
     }
 
-    /** Call it at the start, when the settings have changed, and when MQTT has created a topic. */
+    /** Call it at the start, when the settings have changed, and when a topic was created on demand. */
     public void schedule() {
         if (isScheduled) return;
-        if (!policy.isSet(DestinationSettings.DELETE_UNUSED_AFTER) && mqttTopics.isEmpty()) {
+        if (!policy.isSet(DestinationSettings.DELETE_UNUSED_AFTER) && onDemandTopics.isEmpty()) {
             idle.clear();
             return;
         }
@@ -66,7 +66,7 @@ public final class UnusedDestinations {
         long millis = policy.least(DestinationSettings.DELETE_UNUSED_AFTER) / 4;
         shard.cycle().runLater(Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, millis)), () -> {
             idle.keySet().removeIf(Destination::isGone);
-            mqttTopics.forgetDeleted();
+            onDemandTopics.forgetDeleted();
             unvisited.addAll(shard.state().destinations());
             step();
         });
@@ -103,7 +103,7 @@ public final class UnusedDestinations {
                 destination, new Idle(destination.uses(), now), (last, next) -> last.uses == next.uses ? last : next);
         if (TimeUnit.NANOSECONDS.toMillis(now - since.sinceNanos) < periodMillis) return;
         delete(destination);
-        if (policy.hasMqttLifetime(destination)) return; // too routine for the log
+        if (policy.hasOnDemandLifetime(destination)) return; // too routine for the log
         LOG.info(
                 "LMQ256 Deleted {}, which was empty and unused for {} (deleteUnusedAfter)",
                 destination,
@@ -112,14 +112,14 @@ public final class UnusedDestinations {
 
     /** Only the default period is ever cut short. */
     private boolean evict(Destination topic) {
-        if (!isUnused(topic) || !policy.hasMqttLifetime(topic)) return false;
+        if (!isUnused(topic) || !policy.hasOnDemandLifetime(topic)) return false;
         delete(topic);
         return true;
     }
 
     private void delete(Destination destination) {
         shard.cycle().schedule();
-        if (destination.isCreatedByMqtt()) retiredIds.retire(destination, shard.journal());
+        if (destination.isOnDemand()) retiredIds.retire(destination, shard.journal());
         topology.removal().delete(destination, true);
         idle.remove(destination);
     }
@@ -131,7 +131,7 @@ public final class UnusedDestinations {
                 && !policy.isDeclared(destination)
                 && destination.positions() == null // RocketMQ clients keep offsets, and read without a handle
                 // a pattern keeps its messages, and their topic's name, by itself
-                && (destination.isCreatedByMqtt()
+                && (destination.isOnDemand()
                         || shard.state().patterns().matching(destination).isEmpty())
                 && topology.removal().isUnreferenced(destination)
                 && !concernsOtherShards(destination);
@@ -148,7 +148,7 @@ public final class UnusedDestinations {
         Ownership ownership = topology.ownership();
         if (!ownership.isSharded()) return false;
         Route route = ownership.routes().route(destination.name());
-        return (route.isPartitioned() && !destination.isCreatedByMqtt())
+        return (route.isPartitioned() && !destination.isOnDemand())
                 || route.rule().isChanging()
                 || ownership.move() != null;
     }

@@ -57,7 +57,9 @@ public final class Tracer {
     }
 
     public boolean isTraced(Destination destination) {
-        return active != null && !destination.isMqttQueue() && active.policy.of(destination, DestinationSettings.TRACE);
+        return active != null
+                && !destination.isRecordQueue()
+                && active.policy.of(destination, DestinationSettings.TRACE);
     }
 
     public boolean mayTrace(Subscription subscription) {

@@ -209,7 +209,7 @@ public final class EntrySamples {
                 new TopologyEntry.GroupCreated(10, 9, true, "billing@orders", "a > 3"),
                 new TopologyEntry.SelectorChanged(10, "a > 4"),
                 new TopologyEntry.DefaultRetentionEnabled(9),
-                new TopologyEntry.MqttTopicCreated(9, "a.b"),
+                new TopologyEntry.OnDemandTopicCreated(9, "a.b"),
                 new DeduplicationEntry.IdsRetired(List.of(new Fingerprint(1, 2))),
                 new MessageStored()
                         .set(7, 0, 42, false, "c", message(0, 4))

@@ -142,12 +142,12 @@ class MoveScenariosTest extends ShardScenario {
         ask(then -> device.subscribe(1, "m.t", terms.name(), SHARED_DURABLE, "", 9, then));
         shards.advance(200);
         assertThat(numbers(device)).isEqualTo(range(4, 6));
-        assertThat(state("main").find(true, "m.t").isCreatedByMqtt()).isTrue();
+        assertThat(state("main").find(true, "m.t").isOnDemand()).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void idsOfDeletedMqttTopicsMove(boolean drains) {
+    void idsOfDeletedOnDemandTopicsMove(boolean drains) {
         place("m.>", "c");
         shards.set("topic://m.t", "deleteUnusedAfter", "1s");
         SimulatedClient device = connect("c");

@@ -80,7 +80,7 @@ class RecordStoreSimulationTest {
             }
             assertThat(broker.shard.log().startOffset()).isGreaterThan(SEGMENT_BYTES);
             for (String key : current().keySet()) change(key, null);
-            assertThat(broker.shard.state().mqttQueue().unsettledMessages()).isZero();
+            assertThat(broker.shard.state().recordQueue().unsettledMessages()).isZero();
         }
 
         private void step() {

@@ -121,7 +121,7 @@ class RecordStoreTest {
         store.put("a", ONE);
         SimulatedClient client = broker.connect().opensItself();
 
-        String name = Destination.STORED_MQTT_QUEUE;
+        String name = Destination.STORED_RECORD_QUEUE;
         for (DestinationKind kind : List.of(DestinationKind.QUEUE, DestinationKind.TEMPORARY_QUEUE)) {
             assertThat(broker.answer(then -> client.consume(1, kind, name, "", 1, then))
                             .code())
@@ -143,12 +143,12 @@ class RecordStoreTest {
         MessageRef lookalike = StoredRecord.encode("will/x", ONE, 0, 0);
         byte[] bytes = new byte[lookalike.size()];
         lookalike.buffer().get(0, bytes);
-        sender.send(sender.queue(Destination.MQTT_QUEUE), bytes, code -> {});
+        sender.send(sender.queue(Destination.RECORD_QUEUE), bytes, code -> {});
         store.put("a", ONE);
         restart();
 
         SimulatedClient receiver = broker.connect();
-        broker.answer(then -> receiver.consume(1, DestinationKind.QUEUE, Destination.MQTT_QUEUE, "", 10, then));
+        broker.answer(then -> receiver.consume(1, DestinationKind.QUEUE, Destination.RECORD_QUEUE, "", 10, then));
 
         assertThat(found).containsOnlyKeys("a");
         assertThat(receiver.deliveries).hasSize(1);
@@ -319,6 +319,6 @@ class RecordStoreTest {
     }
 
     private Destination queue() {
-        return broker.shard.state().mqttQueue();
+        return broker.shard.state().recordQueue();
     }
 }

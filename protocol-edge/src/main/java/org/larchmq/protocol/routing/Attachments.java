@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -176,23 +177,24 @@ final class Attachments {
             answer(Answer.DONE);
         } else if (links.isOverdue(sinceNanos)) {
             fail(blocking);
-        } else if (blocking.code() == ErrorCode.SUBSCRIPTION_UNKNOWN || (isDurableMqtt() && needsFirstShard())) {
+        } else if (blocking.code() == ErrorCode.SUBSCRIPTION_UNKNOWN
+                || (isConfirmedByDefinition() && needsFirstShard())) {
             define();
         }
     }
 
     /** An MQTT session must connect although all shards of one filter are down, so main's definition of the subscription suffices. */
     private boolean needsFirstShard() {
-        return attached.isEmpty() && !(isDefined && isDurableMqtt());
+        return attached.isEmpty() && !(isDefined && isConfirmedByDefinition());
     }
 
-    private boolean isDurableMqtt() {
-        return request.terms().durable() && links.local().localClient().isMqtt();
+    private boolean isConfirmedByDefinition() {
+        return request.terms().durable() && links.local().localClient().has(ClientPolicy.SUBSCRIBES_ON_ALL_SHARDS);
     }
 
     /** SUBACK promises every later publication, and a shard keeps none for a non-durable subscriber that has yet to attach. */
     private boolean needsAllShards() {
-        return !request.terms().durable() && links.local().localClient().isMqtt();
+        return !request.terms().durable() && links.local().localClient().has(ClientPolicy.SUBSCRIBES_ON_ALL_SHARDS);
     }
 
     /** A partition, such as one of a dead-letter queue, may not exist yet. */

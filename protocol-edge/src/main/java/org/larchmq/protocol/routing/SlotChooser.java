@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.MessageRef;
 import org.larchmq.routing.MessageSlots;
@@ -56,7 +57,8 @@ final class SlotChooser {
      */
     private int publisherSlot(MessageRef message) {
         Client client = links.local().localClient();
-        if (!client.isMqtt() || client.clientId().isEmpty()) return MessageSlots.NONE;
+        if (!client.has(ClientPolicy.PARTITIONS_BY_CLIENT_ID)
+                || client.clientId().isEmpty()) return MessageSlots.NONE;
         boolean hasKey = keys.ofOrder(message) != MessageSlots.NONE || deduplicationIds.usesProperty(message);
         return hasKey ? MessageSlots.NONE : Slots.of(client.clientId());
     }

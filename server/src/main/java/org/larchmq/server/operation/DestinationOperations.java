@@ -173,7 +173,7 @@ public final class DestinationOperations {
         if (call.get(MQTT) && !address.isTopic())
             throw AdminError.BAD_REQUEST.because("MQTT has no queues", "write topic://" + address.name());
         boolean isNew = call.change(changes -> call.get(MQTT)
-                ? changes.createMqttTopic(address.name())
+                ? changes.createOnDemandTopic(address.name())
                 : changes.create(address.isTopic(), address.name()));
         return Outcome.of(
                 isNew ? "Created " + address + NameTranslation.warningFor(address) : address + " exists already");

@@ -267,7 +267,7 @@ final class CapacityForecast {
                 times(shards, each.bytes()),
                 each.ageMillis(),
                 each.dropsOldest(),
-                times(shards, each.mqttMessages()));
+                times(shards, each.bound()));
     }
 
     private static long times(int shards, long limit) {

@@ -15,7 +15,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 
-class MqttTopicsTest extends MqttDevices {
+class OnDemandTopicsTest extends MqttDevices {
     private static final long UNUSED_MILLIS = 900_000;
 
     @Test

@@ -10,11 +10,11 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
 /**
- * Keeps the topics that MQTT creates from filling {@code limits.maxDestinations}. When they are many, each new one evicts unused
+ * Keeps the topics that are created on demand from filling {@code limits.maxDestinations}. When they are many, each new one evicts unused
  * ones, by the clock algorithm. Shard thread only.
  */
 @NullMarked
-final class MqttTopics {
+final class OnDemandTopics {
     private static final int EVICTING_OWN_PERCENT = 40;
     private static final int EVICTING_TOTAL_PERCENT = 80;
     private static final int REFUSING_TOTAL_PERCENT = 90;
@@ -28,10 +28,10 @@ final class MqttTopics {
 
     private Predicate<Destination> eviction = topic -> false;
 
-    MqttTopics(ShardState state, int maxDestinations) {
+    OnDemandTopics(ShardState state, int maxDestinations) {
         this.state = state;
         this.maxDestinations = maxDestinations;
-        state.destinations().stream().filter(Destination::isCreatedByMqtt).forEach(this::add);
+        state.destinations().stream().filter(Destination::isOnDemand).forEach(this::add);
     }
 
     /** @param deleteIfUnused returns whether it has deleted the topic */
@@ -51,14 +51,14 @@ final class MqttTopics {
         uses.keySet().removeIf(Destination::isGone);
     }
 
-    /** @throws ProtocolException LIMIT_REACHED if MQTT may not create another topic */
+    /** @throws ProtocolException LIMIT_REACHED if there is no room for another topic */
     void makeRoom() {
         for (int left = Math.min(VISITS_PER_CREATION, uses.size()); left > 0 && isCrowded(); left--) visitNext();
         for (int left = Math.min(VISITS_BEFORE_REFUSAL, uses.size()); left > 0 && isFull(); left--) visitNext();
         if (!isFull()) return;
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
-                "there are " + state.destinations().size() + " destinations, and MQTT creates no topic beyond "
+                "there are " + state.destinations().size() + " destinations, and no topic is created on demand beyond "
                         + REFUSING_TOTAL_PERCENT + " % of limits.maxDestinations; unsubscribe from some, or raise it");
     }
 
