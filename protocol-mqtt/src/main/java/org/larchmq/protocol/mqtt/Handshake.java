@@ -17,6 +17,7 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.connection.Leadership;
+import org.larchmq.protocol.edge.Authentication;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.mqtt.flow.ConnectedClient;
 import org.larchmq.protocol.mqtt.flow.FlowContext;
@@ -29,6 +30,7 @@ import org.larchmq.protocol.mqtt.packet.Packet;
 import org.larchmq.protocol.mqtt.packet.PacketOutput;
 import org.larchmq.protocol.mqtt.packet.ReasonCode;
 import org.larchmq.protocol.mqtt.session.Claimant;
+import org.larchmq.protocol.mqtt.session.ForbiddenPublications;
 import org.larchmq.protocol.mqtt.session.Session;
 import org.larchmq.protocol.mqtt.session.SessionSlot;
 import org.larchmq.protocol.mqtt.session.Will;
@@ -45,6 +47,7 @@ final class Handshake implements Claimant {
     private final Packet.Connect connect;
     private @Nullable Caller caller;
     private @Nullable SessionSlot slot;
+    private @Nullable Publication will;
     private boolean isGranted;
 
     Handshake(
@@ -58,6 +61,7 @@ final class Handshake implements Claimant {
         this.out = out;
         this.service = service;
         this.connect = connect;
+        this.will = connect.will();
         this.clientId = connect.clientId().isEmpty() ? "auto-" + UUID.randomUUID() : connect.clientId();
     }
 
@@ -74,11 +78,14 @@ final class Handshake implements Claimant {
                     ErrorCode.AUTHENTICATION,
                     "a password needs a user name; give the user's name, or " + Identity.TOKEN_USER
                             + " for an access token");
-        Publication will = connect.will();
         if (will != null && !will.hasValidFormat())
             throw new MqttException(
                     ReasonCode.PAYLOAD_FORMAT_INVALID, "the will is not UTF-8; leave out its Payload Format Indicator");
-        connection.authentication((text, answered) -> {}, this::loggedIn).beginPlainOnly(user, password);
+        Authentication.checkUserName(user);
+        // a name alone proves nothing, so the client is the user of its certificate, or anonymous
+        connection
+                .authentication((text, answered) -> {}, this::loggedIn)
+                .beginPlainOnly(password.isEmpty() ? "" : user, password);
     }
 
     /** All that can be refused without the session is checked before another connection is closed for this one. */
@@ -89,7 +96,7 @@ final class Handshake implements Claimant {
                     "connect",
                     clientId,
                     " has no permissions; log in, or have an administrator run `larchmq permission grant`");
-        Publication will = connect.will();
+        if (will != null && isDropped(will.topic(), who)) will = null;
         if (will != null) {
             Leadership leadership = service.services().leadership();
             InboundMessage.check(
@@ -108,6 +115,11 @@ final class Handshake implements Claimant {
             slot = service.sessions().claim(clientId, who, this);
             connection.logAs(clientId);
         }));
+    }
+
+    private boolean isDropped(String willTopic, Caller who) {
+        return Topics.isBridgeState(willTopic)
+                || ForbiddenPublications.dropIfForbidden(service.services(), who, clientId, willTopic);
     }
 
     private ProtocolException denied(String action, String target, String why) {
@@ -141,7 +153,8 @@ final class Handshake implements Claimant {
     public void granted() {
         isGranted = true;
         connection.execute(() -> connection.run(() -> {
-            EdgeSession edge = connection.openSession(requireNonNull(caller), connect.isV5() ? "MQTT 5" : "MQTT 3.1.1");
+            EdgeSession edge = connection.openSession(
+                    requireNonNull(caller), connect.version().title());
             edge.countNoAttemptOnLoss();
             if (!connect.isV5()) edge.stopAtRefusal();
             edge.claimClientId(clientId, () -> resume(edge, requireNonNull(slot)));
@@ -163,19 +176,18 @@ final class Handshake implements Claimant {
         Session session = context.session();
         boolean isPresent = own.session() != null && !session.hasGap();
         if (!isPresent) session.forgetPacketIds();
-        Publication will = connect.will();
-
         own.accept(
                 session,
                 connect.sessionExpirySeconds(),
                 will == null ? null : new Will(context.edge().caller(), will, connect.willDelaySeconds(), 0));
+        long expirySeconds = session.effectiveExpirySeconds();
         context.whenDurable(() -> {
             out.connAck(new ConnAck(
                     isPresent,
                     connect.clientId().isEmpty() ? clientId : null,
                     ConnectedClient.RECEIVE_MAXIMUM,
                     -1,
-                    -1,
+                    expirySeconds == connect.sessionExpirySeconds() ? -1 : expirySeconds,
                     context.edge().announcedMessageBytes()));
             handler.connected(client, connect.keepAliveSeconds());
         });

@@ -36,10 +36,11 @@ final class MqttHandler implements ProtocolHandler {
     private boolean isEvicted;
     private boolean isInterrupted;
 
-    MqttHandler(EdgeConnection connection, MqttService service, int maxPacketBytes) {
+    MqttHandler(EdgeConnection connection, MqttService service, MqttSettings settings) {
         this.connection = connection;
         this.service = service;
-        this.decoder = new PacketDecoder(maxPacketBytes);
+        this.decoder =
+                new PacketDecoder(settings.maxPacketBytes(), settings.policy().maxFilters());
         this.out = new PacketOutput(connection, decoder);
         this.pings = new WaitingPings(connection, decoder, out);
         connection.useSilenceTimeout(0); // the login has its own timeout

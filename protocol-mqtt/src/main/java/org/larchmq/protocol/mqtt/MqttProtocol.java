@@ -17,12 +17,12 @@ import org.larchmq.protocol.mqtt.packet.EarlyRefusal;
 import org.larchmq.protocol.mqtt.packet.MqttException;
 import org.larchmq.protocol.mqtt.packet.PacketDecoder;
 
-/** MQTT 3.1.1 and 5. All MQTT ports of a broker must share one instance. */
+/** MQTT 3.1, 3.1.1 and 5. All MQTT ports of a broker must share one instance. */
 @NullMarked
 public final class MqttProtocol implements ClientProtocol {
     private static final int CONNECT = 0x10;
     /** Reaches the protocol version of any CONNECT. */
-    private static final int PREFIX_BYTES = 12;
+    private static final int PREFIX_BYTES = 14;
 
     private final MqttSettings settings;
     private @Nullable MqttService service;
@@ -103,7 +103,7 @@ public final class MqttProtocol implements ClientProtocol {
 
     @Override
     public ProtocolHandler connect(EdgeConnection connection) {
-        return new MqttHandler(connection, service(), settings.maxPacketBytes());
+        return new MqttHandler(connection, service(), settings);
     }
 
     /** Only during a leadership. */

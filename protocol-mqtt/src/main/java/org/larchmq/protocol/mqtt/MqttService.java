@@ -31,7 +31,8 @@ final class MqttService {
                 retained,
                 new RetainedWrites(retained, leadership.door()),
                 new SharedSubscriptions(),
-                new Incidents());
+                new Incidents(),
+                settings.policy());
         this.sessions = new Sessions(services, settings.maxSessions(), settings.willGraceMillis());
     }
 

@@ -2,6 +2,7 @@ package org.larchmq.protocol.mqtt;
 
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.protocol.mqtt.retained.RetainedLimits;
+import org.larchmq.protocol.mqtt.session.SessionPolicy;
 
 /**
  * The limits of MQTT.
@@ -11,7 +12,8 @@ import org.larchmq.protocol.mqtt.retained.RetainedLimits;
  * @param willGraceMillis how long clients have to return after a restart or failover, before their wills are published
  */
 @NullMarked
-public record MqttSettings(int maxPacketBytes, int maxSessions, long willGraceMillis, RetainedLimits retained) {
+public record MqttSettings(
+        int maxPacketBytes, int maxSessions, long willGraceMillis, RetainedLimits retained, SessionPolicy policy) {
     public static final int MIN_PACKET_BYTES = 1024;
     public static final int MAX_PACKET_BYTES = 256 << 20;
     public static final MqttSettings DEFAULT = new MqttSettings(4 << 20, 100_000, 30_000, RetainedLimits.DEFAULT);
@@ -23,19 +25,27 @@ public record MqttSettings(int maxPacketBytes, int maxSessions, long willGraceMi
         if (willGraceMillis < 0) throw new IllegalArgumentException("mqtt.willGrace must not be negative");
     }
 
+    public MqttSettings(int maxPacketBytes, int maxSessions, long willGraceMillis, RetainedLimits retained) {
+        this(maxPacketBytes, maxSessions, willGraceMillis, retained, SessionPolicy.DEFAULT);
+    }
+
+    public MqttSettings withPolicy(SessionPolicy changed) {
+        return new MqttSettings(maxPacketBytes, maxSessions, willGraceMillis, retained, changed);
+    }
+
     public MqttSettings withMaxPacketBytes(int bytes) {
-        return new MqttSettings(bytes, maxSessions, willGraceMillis, retained);
+        return new MqttSettings(bytes, maxSessions, willGraceMillis, retained, policy);
     }
 
     public MqttSettings withMaxSessions(int count) {
-        return new MqttSettings(maxPacketBytes, count, willGraceMillis, retained);
+        return new MqttSettings(maxPacketBytes, count, willGraceMillis, retained, policy);
     }
 
     public MqttSettings withWillGraceMillis(long millis) {
-        return new MqttSettings(maxPacketBytes, maxSessions, millis, retained);
+        return new MqttSettings(maxPacketBytes, maxSessions, millis, retained, policy);
     }
 
     public MqttSettings withRetained(RetainedLimits limits) {
-        return new MqttSettings(maxPacketBytes, maxSessions, willGraceMillis, limits);
+        return new MqttSettings(maxPacketBytes, maxSessions, willGraceMillis, limits, policy);
     }
 }

@@ -42,9 +42,42 @@ class SessionTest extends MqttFixture {
     }
 
     @Test
-    void aMosquittoBridgeIsToldWhatToSet() {
-        assertThatThrownBy(() -> connect(v5(name).will(message("$SYS/broker/connection/edge/state", "0", 1))))
-                .hasMessageContainingAll("will", "notifications false");
+    void aMosquittoBridgeMayReportItsStateButNothingElseUnderSys() {
+        String state = "$SYS/broker/connection/edge/state";
+        MqttTestClient bridge = connect(v311(name).will(message(state, "0", 1).retained()));
+        bridge.publish(message(state, "1", 1).retained());
+        bridge.writePublish(message("$SYS/broker/uptime", "1", 1));
+        assertThat(bridge.awaitClosed()).isEmpty();
+    }
+
+    @Test
+    void mqtt31ResumesASessionWithoutSayingSoAndMayRepeatAnyPacket() {
+        MqttTestClient first = connect(v311(name).persistent());
+        first.subscribe(name, 1);
+        first.disconnect();
+        publisher().publish(name, "waiting", 1);
+
+        MqttTestClient old = open();
+        int absentLoginAndUnusedWillQos = 0xC8;
+        old.writeConnect(
+                MqttTestClient.Version.V311,
+                new MqttTestBytes()
+                        .text("MQIsdp")
+                        .u8(3)
+                        .u8(absentLoginAndUnusedWillQos)
+                        .u16(0)
+                        .text(name)
+                        .packet(0x10));
+        assertThat(old.expect(MqttTestPacket.Type.CONNACK).sessionPresent()).isFalse();
+        assertThat(old.take().text()).isEqualTo("waiting");
+        old.writeRaw(new MqttTestBytes().u16(7).text(name).u8(1).packet(0x8A));
+        old.expectSuccess(MqttTestPacket.Type.SUBACK, 7);
+    }
+
+    @Test
+    void aUserNameWithoutAPasswordIsAnonymous() {
+        connect(v311(name).user("admin", null));
+        assertThat(sessions()).map(MqttOperations.SessionInfo::user).containsExactly("");
     }
 
     @Test

@@ -76,8 +76,8 @@ class MqttSecurityTest extends ProtocolSecurityFixture {
         MqttTestClient client = connectWithTls(shop, v5(user).will(Publication.of("shop/status", "offline", 1)));
 
         assertRefused(() -> client.publish(topic, "order", 1), NOT_AUTHORIZED, "user 'shop' lacks");
-        assertRefused(
-                () -> connectWithTls(shop, v5("").user(user, null)), BAD_CREDENTIALS, "invalid user name or password");
+        MqttTestClient named = connectWithTls(shop, v5("").user(user, null));
+        assertRefused(() -> named.publish(topic, "order", 1), NOT_AUTHORIZED, "user 'shop' lacks");
         assertRefused(() -> connectWithTls(stranger, v5("")), BAD_CREDENTIALS, "certificate maps to no user");
         client.close();
         assertThat(observer.take().text()).isEqualTo("offline");
@@ -117,6 +117,7 @@ class MqttSecurityTest extends ProtocolSecurityFixture {
 
     @Test
     void aClientWithoutAUserIsRefused() {
+        assertRefused(() -> open().login(v5("").user(user, null)), BAD_CREDENTIALS, "anonymous");
         assertRefused(() -> open().login(v5("")), BAD_CREDENTIALS, "anonymous");
         assertThatThrownBy(() -> open().login(v5("").user(null, PASSWORD)))
                 .isInstanceOf(Refused.class)

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -18,6 +19,7 @@ import org.larchmq.protocol.mqtt.packet.MqttException;
 import org.larchmq.protocol.mqtt.packet.Packet;
 import org.larchmq.protocol.mqtt.packet.PacketType;
 import org.larchmq.protocol.mqtt.packet.ReasonCode;
+import org.larchmq.protocol.mqtt.session.ForbiddenPublications;
 import org.larchmq.protocol.mqtt.session.Receipts;
 import org.larchmq.protocol.mqtt.session.RetainedWrites;
 import org.larchmq.protocol.mqtt.session.Steps;
@@ -136,6 +138,7 @@ final class Publications {
         private final OrderedTasks.Place reply = replies.reserve();
         private final int packetId;
         private final int qos;
+        private final String topic;
         private final int costBytes;
         private final boolean isRepeated;
         private Receipts.@Nullable Receipt receipt;
@@ -144,6 +147,7 @@ final class Publications {
         Send(int packetId, Publication message, Receipts.@Nullable Receipt known) {
             this.packetId = packetId;
             this.qos = message.qos();
+            this.topic = message.topic();
             this.costBytes = OVERHEAD_BYTES + message.payloadBytes();
             this.isRepeated = known != null;
             this.receipt = known;
@@ -159,6 +163,10 @@ final class Publications {
                 return;
             }
             try {
+                if (dropsUnsent()) {
+                    acknowledge(false);
+                    return;
+                }
                 if (qos == 2) {
                     if (receipt == null) receipt = receipts.add(packetId, message);
                     sending.add(receipt);
@@ -174,6 +182,32 @@ final class Publications {
             } catch (ProtocolException e) {
                 refuse(e);
             }
+        }
+
+        private boolean dropsUnsent() {
+            String clientId = context.session().clientId();
+            if (Topics.isBridgeState(topic)) {
+                context.services().incidents().bridgeReported(clientId);
+                return true;
+            }
+            return !hasReasonCode()
+                    && ForbiddenPublications.dropIfForbidden(
+                            context.services(), context.edge().caller(), clientId, topic);
+        }
+
+        private boolean hasReasonCode() {
+            return isV5 && qos > 0;
+        }
+
+        /** Only the broker knows whether a topic must be created. A read-only one has the same code, but can be opened. */
+        private boolean dropsAfter(Answer.Refused why) {
+            return why.code() == ErrorCode.AUTHORIZATION
+                    && context.services().policy().dropsForbidden()
+                    && !hasReasonCode()
+                    && !context.edge().isOpen(Topics.target(topic))
+                    && !context.services()
+                            .leadership()
+                            .allows(context.edge().caller(), Permission.CREATE, Topics.target(topic));
         }
 
         private void defer(Publication message, boolean awaitsRecord) {
@@ -209,13 +243,26 @@ final class Publications {
         /** If a record cannot be written now, the connection ends, and the client sends the message again. */
         private void answered(Answer answer) {
             if (answer instanceof Answer.Refused why) {
-                refuse(why, ReasonCode.of(why.code(), replyType()));
+                if (dropsAfter(why)) {
+                    ForbiddenPublications.recordDrop(
+                            context.services(),
+                            context.edge().caller(),
+                            context.session().clientId(),
+                            topic);
+                    acknowledge(false);
+                } else {
+                    refuse(why, ReasonCode.of(why.code(), replyType()));
+                }
                 return;
             }
             if (retained != null) retained.commit();
             if (receipt != null) receipts.markStored(receipt);
+            acknowledge(retained != null && qos > 0);
+        }
+
+        private void acknowledge(boolean awaitsRecords) {
             end();
-            reply.fill(retained != null && qos > 0, () -> {
+            reply.fill(awaitsRecords, () -> {
                 countPending(-costBytes);
                 if (qos > 0) context.out().ack(replyType(), packetId);
             });
@@ -232,7 +279,7 @@ final class Publications {
             boolean isFinal = !needsRetransmission(why.code());
             // a 3.1.1 client repeats the message, and needs the key of an earlier attempt that may be stored
             if (receipt != null && isFinal && (isV5 || !isRepeated)) receipts.remove(receipt);
-            if (isV5 && qos > 0 && isFinal) {
+            if (hasReasonCode() && isFinal) {
                 unreleased.remove(packetId);
                 context.report(why);
                 reply.fill(hasRecord(), () -> {

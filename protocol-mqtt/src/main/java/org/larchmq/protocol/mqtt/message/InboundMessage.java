@@ -19,10 +19,7 @@ public final class InboundMessage {
 
     /** Refuses now what could not be published later. */
     public static void check(Publication will, int maxMessageBytes) {
-        if (will.topic().startsWith("$SYS/"))
-            throw Topics.refusal(
-                    will.topic(),
-                    "is reserved for the broker; give the will another topic, or set `notifications false` in a Mosquitto bridge");
+
         Topics.target(will.topic());
         int sizeBytes = builder(will).encode(0, 0, will.payload()).size();
         if (sizeBytes > maxMessageBytes)

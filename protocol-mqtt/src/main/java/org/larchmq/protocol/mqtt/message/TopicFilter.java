@@ -25,7 +25,8 @@ public record TopicFilter(String text, @Nullable String group, String filter, St
         String filter = text.substring(filterAt);
         if (filter.startsWith("$SYS/"))
             throw Topics.refusal(
-                    text, "asks for $SYS topics, which do not exist here; use the metrics or the HTTP API");
+                    text,
+                    "asks for $SYS topics, which do not exist here; use the metrics, the HTTP API, or the notification_topic of a bridge");
         if (filter.startsWith("$queue/"))
             throw Topics.refusal(text, "is another broker's shared subscription; write $share/GROUP/FILTER");
         if (filter.startsWith(Topics.SEND_PREFIX))

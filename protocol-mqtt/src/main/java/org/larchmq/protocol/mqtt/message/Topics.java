@@ -45,7 +45,18 @@ public final class Topics {
         return address;
     }
 
-    static Address addressOf(String topic) {
+    /** Whether a Mosquitto bridge reports its state on this topic by default. No client can subscribe to it here. */
+    public static boolean isBridgeState(String topic) {
+        return topic.startsWith("$SYS/broker/connection/") && topic.endsWith("/state");
+    }
+
+    /** Whether no client may publish to this topic. */
+    public static boolean isReserved(String topic) {
+        return topic.startsWith("$") && !topic.startsWith(SEND_PREFIX);
+    }
+
+    /** Like {@link #target}, but accepts reserved topics. */
+    public static Address addressOf(String topic) {
         if (topic.startsWith(SEND_PREFIX)) {
             for (var prefix : PREFIXES.entrySet()) {
                 if (topic.startsWith(prefix.getValue()))

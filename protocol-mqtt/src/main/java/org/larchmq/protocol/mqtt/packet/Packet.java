@@ -16,7 +16,7 @@ public sealed interface Packet {
     /** @param sessionExpirySeconds in MQTT 3.1.1, 0 for a clean session and otherwise {@link #NEVER} */
     @SuppressWarnings("ArrayRecordComponent")
     record Connect(
-            boolean isV5,
+            Version version,
             String clientId,
             boolean cleanStart,
             int keepAliveSeconds,
@@ -28,7 +28,11 @@ public sealed interface Packet {
             int receiveMaximum,
             int maxPacketBytes,
             boolean wantsProblems)
-            implements Packet {}
+            implements Packet {
+        public boolean isV5() {
+            return version == Version.V5;
+        }
+    }
 
     /** @param packetId 0 for QoS 0 */
     record Publish(Publication publication, int packetId, boolean isDuplicate) implements Packet {}

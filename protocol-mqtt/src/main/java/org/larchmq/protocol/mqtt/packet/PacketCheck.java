@@ -34,7 +34,9 @@ import org.larchmq.protocol.mqtt.message.TopicFilter;
  */
 @NullMarked
 final class PacketCheck {
+    /** A packet may have this many filters, or as many as a session if that is more. */
     static final int MAX_FILTERS = 1024;
+
     static final int MAX_USER_PROPERTIES = 1024;
 
     private static final long OF_MESSAGE =
@@ -50,18 +52,22 @@ final class PacketCheck {
             AUTHENTICATION_DATA);
     private static final long OF_DISCONNECT = bits(SESSION_EXPIRY_INTERVAL, REASON_STRING, SERVER_REFERENCE);
 
-    private static final int CLEAN = 2, WILL = 4, WILL_QOS = 0x18, WILL_RETAIN = 0x20, PASSWORD = 0x40, USER = 0x80;
+    static final int CLEAN = 2, WILL = 4, WILL_QOS = 0x18, WILL_RETAIN = 0x20, PASSWORD = 0x40, USER = 0x80;
 
     private final ByteBuf frame;
     private final int firstByte;
     private final PacketType type;
+    private final Version version;
     private final boolean isV5;
+    private final int maxFilters;
     private int at;
     private int end;
 
-    PacketCheck(ByteBuf frame, boolean isV5) {
+    PacketCheck(ByteBuf frame, Version version, int maxSessionFilters) {
+        this.maxFilters = Math.max(MAX_FILTERS, maxSessionFilters);
         this.frame = frame;
-        this.isV5 = isV5;
+        this.version = version;
+        this.isV5 = version == Version.V5;
         firstByte = frame.getUnsignedByte(frame.readerIndex());
         type = PacketType.of(firstByte);
         at = frame.readerIndex() + 1;
@@ -114,7 +120,10 @@ final class PacketCheck {
                     ReasonCode.BAD_AUTHENTICATION_METHOD,
                     "asks for enhanced authentication; send a user name and password instead");
         if ((present & bit(AUTHENTICATION_DATA)) != 0) throw violation("has authentication data, but no method");
-        if (string("client id") == 0 && !isV5 && (flags & CLEAN) == 0)
+        boolean lacksId = string("client id") == 0;
+        if (lacksId && version == Version.V3_1)
+            throw error(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "has no client id; set one, or use MQTT 3.1.1");
+        if (lacksId && !isV5 && (flags & CLEAN) == 0)
             throw error(
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "has no client id; set one, or ask for a clean session");
         if ((flags & WILL) != 0) {
@@ -153,10 +162,10 @@ final class PacketCheck {
         properties(type == PacketType.SUBSCRIBE ? bit(SUBSCRIPTION_IDENTIFIER) : 0);
         if (at == end) throw violation("has no topic filter");
         for (int count = 1; at < end; count++) {
-            if (count > MAX_FILTERS)
+            if (count > maxFilters)
                 throw error(
                         ReasonCode.QUOTA_EXCEEDED,
-                        "has more than " + MAX_FILTERS + " topic filters; use wildcards, or several packets");
+                        "has more than " + maxFilters + " topic filters; use wildcards, or raise mqtt.maxFilters");
             int bytes = string("topic filter");
             String filter = frame.toString(at - bytes, bytes, UTF_8);
             String problem = TopicFilter.syntaxProblemOf(filter);

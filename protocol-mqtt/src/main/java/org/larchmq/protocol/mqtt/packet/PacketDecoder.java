@@ -14,6 +14,7 @@ import static io.netty.handler.codec.mqtt.MqttProperties.TOPIC_ALIAS;
 import static io.netty.handler.codec.mqtt.MqttProperties.USER_PROPERTY;
 import static io.netty.handler.codec.mqtt.MqttProperties.WILL_DELAY_INTERVAL;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -48,9 +49,8 @@ public final class PacketDecoder {
 
     static final int MAX_TOPIC_ALIAS = 16;
 
-    private static final int PROTOCOL_NAME = 0x4D515454; // MQTT
-    private static final int MOSQUITTO_BRIDGE_LEVEL = 0x84;
-    private static final int NAME_AND_LEVEL_BYTES = 7;
+    private static final String NAME = "MQTT";
+    private static final String NAME_IN_3_1 = "MQIsdp";
     private static final Packet PING = new Packet.Ping();
 
     /** Not the socket's pipeline, which Netty dismantles at a close while packets may still be waiting. It holds no buffer between packets. */
@@ -58,15 +58,21 @@ public final class PacketDecoder {
 
     private final Map<Long, String> topicsByAlias = new HashMap<>(0);
     private final int maxPacketBytes;
+    private final int maxFilters;
     private int limitBytes;
     private int clientMaxPacketBytes = Packet.MAX_BYTES;
     private boolean wantsProblems = true;
     private boolean hasConnected;
-    private boolean isV5;
-    /** A Mosquitto bridge speaks MQTT 3.1.1, and implies No Local and Retain As Published. */
+    private @Nullable Version version;
+    /** A Mosquitto bridge before MQTT 5 implies No Local and Retain As Published. */
     private boolean isBridge;
 
     public PacketDecoder(int maxPacketBytes) {
+        this(maxPacketBytes, PacketCheck.MAX_FILTERS);
+    }
+
+    public PacketDecoder(int maxPacketBytes, int maxFilters) {
+        this.maxFilters = maxFilters;
         this.maxPacketBytes = maxPacketBytes;
         limitBytes = Math.min(maxPacketBytes, MAX_BYTES_BEFORE_LOGIN);
     }
@@ -78,7 +84,13 @@ public final class PacketDecoder {
 
     /** Known from the first bytes of CONNECT, even if the rest is refused. */
     public boolean isV5() {
-        return isV5;
+        return version == Version.V5;
+    }
+
+    /** Null until the first bytes of CONNECT are read. */
+    @Nullable
+    Version version() {
+        return version;
     }
 
     int maxPacketBytes() {
@@ -113,21 +125,22 @@ public final class PacketDecoder {
     }
 
     private boolean readVersion(ByteBuf in, int at, int remaining) {
-        if (remaining < NAME_AND_LEVEL_BYTES)
+        int arrived = in.writerIndex() - at;
+        String name = arrived >= 2 && in.getShort(at) == NAME_IN_3_1.length() ? NAME_IN_3_1 : NAME;
+        int nameBytes = 2 + name.length();
+        if (remaining <= nameBytes)
             throw new MqttException(ReasonCode.MALFORMED_PACKET, "CONNECT has no protocol version");
-        if (in.writerIndex() - at < NAME_AND_LEVEL_BYTES) return false;
-        boolean isMqtt = in.getShort(at) == 4 && in.getInt(at + 2) == PROTOCOL_NAME;
-        int level = in.getUnsignedByte(at + 6);
-        isV5 = isMqtt && level == 5;
-        isBridge = isMqtt && level == MOSQUITTO_BRIDGE_LEVEL;
-        if (isV5 || isBridge || (isMqtt && level == 4)) return true;
-        if (!isMqtt && !in.toString(at, NAME_AND_LEVEL_BYTES, UTF_8).equals("\0\6MQIsd"))
+        if (arrived <= nameBytes) return false;
+        if (in.getShort(at) != name.length()
+                || !in.toString(at + 2, name.length(), UTF_8).equals(name))
             throw new MqttException(ReasonCode.MALFORMED_PACKET, "CONNECT does not have the protocol name MQTT");
-
+        int level = in.getUnsignedByte(at + nameBytes);
+        isBridge = (level & Dialects.BRIDGE) != 0;
+        version = name.equals(NAME_IN_3_1) ? Version.V3_1 : level == 5 ? Version.V5 : Version.V3_1_1;
+        if (isV5() || (level & ~Dialects.BRIDGE) == (version == Version.V3_1 ? 3 : 4)) return true;
         throw new MqttException(
                 ReasonCode.UNSUPPORTED_PROTOCOL_VERSION,
-                (isMqtt ? "MQTT protocol level " + level : "MQTT 3.1")
-                        + " is not supported; set the client to MQTT 3.1.1 or 5");
+                name + " protocol level " + level + " is not supported; set the client to MQTT 3.1, 3.1.1 or 5");
     }
 
     private int checkSize(PacketType type, int bytes) {
@@ -140,10 +153,12 @@ public final class PacketDecoder {
                                 : "; send less, or raise mqtt.maxPacket"));
     }
 
-    /** Decodes a frame that {@link #frameBytes} has measured. The result does not refer to the frame. */
+    /** Decodes a frame that {@link #frameBytes} has measured, and may change its bytes. The result does not refer to the frame. */
     public Packet decode(ByteBuf frame) {
-        PacketType type = new PacketCheck(frame, isV5).run();
-        netty.pipeline().fireChannelRead(isBridge && type == PacketType.CONNECT ? withLevel4(frame) : frame.retain());
+        if (isBridge && !hasConnected) Dialects.clearBridgeBit(frame);
+        if (version == Version.V3_1) Dialects.clearUnusedFlags(frame);
+        PacketType type = new PacketCheck(frame, requireNonNull(version), maxFilters).run();
+        netty.pipeline().fireChannelRead(frame.retain());
         MqttMessage message = netty.readInbound();
         if (message == null || message.decoderResult().isFailure()) {
             netty.finishAndReleaseAll();
@@ -167,14 +182,6 @@ public final class PacketDecoder {
         };
     }
 
-    /** Netty does not know the level of a bridge. */
-    private static ByteBuf withLevel4(ByteBuf connect) {
-        ByteBuf copy = connect.copy();
-        int lastLengthByte = 1;
-        while (copy.getByte(lastLengthByte) < 0) lastLengthByte++;
-        return copy.setByte(lastLengthByte + NAME_AND_LEVEL_BYTES, 4);
-    }
-
     private Packet connect(MqttConnectMessage message) {
         var header = message.variableHeader();
         var payload = message.payload();
@@ -192,7 +199,7 @@ public final class PacketDecoder {
                         payload.willProperties())
                 : null;
         return new Packet.Connect(
-                isV5,
+                requireNonNull(version),
                 payload.clientIdentifier(),
                 header.isCleanSession(),
                 header.keepAliveTimeSeconds(),
@@ -200,7 +207,7 @@ public final class PacketDecoder {
                 payload.passwordInBytes(),
                 will,
                 number(payload.willProperties(), WILL_DELAY_INTERVAL, 0),
-                number(properties, SESSION_EXPIRY_INTERVAL, isV5 || header.isCleanSession() ? 0 : Packet.NEVER),
+                number(properties, SESSION_EXPIRY_INTERVAL, isV5() || header.isCleanSession() ? 0 : Packet.NEVER),
                 (int) number(properties, RECEIVE_MAXIMUM, 0xFFFF),
                 clientMaxPacketBytes,
                 wantsProblems);

@@ -52,14 +52,16 @@ final class PacketEncoder {
             properties.putByte(SESSION_EXPIRY_INTERVAL).putInt((int) ack.sessionExpirySeconds());
         putText(properties, ASSIGNED_CLIENT_IDENTIFIER, ack.assignedClientId());
         properties.putByte(TOPIC_ALIAS_MAXIMUM).putShort(PacketDecoder.MAX_TOPIC_ALIAS);
-        ByteWriter fields =
-                new ByteWriter(2).putByte(ack.sessionPresent() ? 1 : 0).putByte(0);
+        ByteWriter fields = new ByteWriter(2)
+                .putByte(ack.sessionPresent() && client.version() != Version.V3_1 ? 1 : 0)
+                .putByte(0);
         return head(PacketType.CONNACK.firstByte(), fields, properties, 0).toByteBuffer();
     }
 
-    /** Returns a CONNACK or DISCONNECT; null if MQTT 3.1.1 has no way to say it. */
+    /** Returns a CONNACK or DISCONNECT; null if the client's version is not known yet, or has no way to say it. */
     @Nullable
     ByteBuffer refusal(PacketType type, ReasonCode reason, String why) {
+        if (client.version() == null) return null;
         if (!client.isV5() && (type == PacketType.DISCONNECT || reason.returnCode() == 0)) return null;
         ByteWriter fields = new ByteWriter(2);
         if (type == PacketType.CONNACK) fields.putByte(0);

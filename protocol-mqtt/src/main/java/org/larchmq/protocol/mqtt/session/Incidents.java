@@ -17,6 +17,7 @@ public final class Incidents {
     private long refusedPublications;
     private long oversizedDeliveries;
     private long publishedWills;
+    private long droppedPublications;
 
     public void publicationRefused() {
         refusedPublications++;
@@ -62,6 +63,26 @@ public final class Incidents {
         if (isDue("held"))
             LOG.warn(
                     "LMQ906 MQTT client '{}' has too many incomplete deliveries, so new QoS 2 messages wait", clientId);
+    }
+
+    void forbiddenDropped(String clientId, String topic) {
+        droppedPublications++;
+        if (isDue("forbidden"))
+            LOG.warn(
+                    "LMQ907 MQTT client '{}' may not publish to '{}', and its message is dropped (mqtt.dropForbidden)",
+                    clientId,
+                    topic);
+    }
+
+    public void bridgeReported(String clientId) {
+        if (isDue("bridge"))
+            LOG.info(
+                    "LMQ908 MQTT client '{}' is a bridge, and its state under $SYS is not published; set its notification_topic to subscribe to that",
+                    clientId);
+    }
+
+    public long droppedPublications() {
+        return droppedPublications;
     }
 
     private boolean isDue(String kind) {

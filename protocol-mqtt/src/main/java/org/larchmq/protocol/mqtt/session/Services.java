@@ -14,7 +14,8 @@ public record Services(
         RetainedMessages retained,
         RetainedWrites retainedWrites,
         SharedSubscriptions shared,
-        Incidents incidents) {
+        Incidents incidents,
+        SessionPolicy policy) {
     public MqttSubscriptions subscriptions() {
         return leadership.door().mqttSubscriptions();
     }

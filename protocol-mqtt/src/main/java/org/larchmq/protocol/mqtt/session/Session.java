@@ -23,7 +23,6 @@ import org.larchmq.protocol.session.EdgeSession;
 /** The state of one client. It has a record if it is persistent, or has a shared subscription that must be left after a crash. */
 @NullMarked
 public final class Session {
-    private static final int MAX_FILTERS = 1000;
 
     private final Services services;
     private final String clientId;
@@ -106,10 +105,12 @@ public final class Session {
 
     /** Adds a new filter in memory. It avoids the name of a lost session's subscription, whose messages may be another user's. */
     public void add(SessionFilter filter) {
-        if (filters.size() >= MAX_FILTERS)
+        int maxFilters = services.policy().maxFilters();
+        if (filters.size() >= maxFilters)
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
-                    "a session has at most " + MAX_FILTERS + " topic filters; unsubscribe some, or use wildcards");
+                    "a session has at most " + maxFilters
+                            + " topic filters; unsubscribe some, use wildcards, or raise mqtt.maxFilters");
         while (!filter.topics().isShared() && services.subscriptions().exists(subscriptionOf(filter)))
             filter.nextGeneration();
         filters.put(filter.text(), filter);
@@ -170,6 +171,11 @@ public final class Session {
         return expirySeconds;
     }
 
+    /** The record keeps what the client asked for, so that a change of the setting also applies to absent clients. */
+    public long effectiveExpirySeconds() {
+        return expirySeconds == Packet.NEVER ? services.policy().expirySeconds() : expirySeconds;
+    }
+
     public void expirySeconds(long seconds) {
         expirySeconds = seconds;
     }
@@ -199,8 +205,8 @@ public final class Session {
 
     /** {@link Long#MAX_VALUE} while the client is connected, and if the session never expires. */
     public long expiresAtMillis() {
-        if (isConnected() || expirySeconds == Packet.NEVER) return Long.MAX_VALUE;
-        return disconnectedAtMillis + TimeUnit.SECONDS.toMillis(expirySeconds);
+        if (isConnected() || effectiveExpirySeconds() == Packet.NEVER) return Long.MAX_VALUE;
+        return disconnectedAtMillis + TimeUnit.SECONDS.toMillis(effectiveExpirySeconds());
     }
 
     boolean hasEnded(long nowMillis) {
@@ -245,12 +251,13 @@ public final class Session {
     }
 
     private byte[] encode() {
+        boolean mayExpire = effectiveExpirySeconds() != Packet.NEVER;
         return owner.encode(Records.writer())
                 .putByte(isPersistent ? 1 : 0)
                 .putByte(hasGap ? 1 : 0)
                 .putByte(isEnding ? 1 : 0)
                 .putLong(expirySeconds)
-                .putLong(expirySeconds == Packet.NEVER ? 0 : disconnectedAtMillis) // spares each connection two writes
+                .putLong(mayExpire ? disconnectedAtMillis : 0) // spares each connection two writes
                 .putList(filters(), SessionFilter::encode)
                 .toByteArray();
     }

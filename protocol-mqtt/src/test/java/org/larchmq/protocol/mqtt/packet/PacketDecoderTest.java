@@ -32,7 +32,7 @@ class PacketDecoderTest {
             assertThat(connect.password()).containsExactly('p');
             assertThat(connect)
                     .isEqualTo(new Packet.Connect(
-                            true,
+                            Version.V5,
                             "c",
                             false,
                             60,
@@ -72,7 +72,18 @@ class PacketDecoderTest {
             assertThat(new Packets().feed(bytes, piece).decoded)
                     .containsExactly(
                             new Packet.Connect(
-                                    false, "c", true, 60, null, null, null, 0, 0, 0xFFFF, Packet.MAX_BYTES, true),
+                                    Version.V3_1_1,
+                                    "c",
+                                    true,
+                                    60,
+                                    null,
+                                    null,
+                                    null,
+                                    0,
+                                    0,
+                                    0xFFFF,
+                                    Packet.MAX_BYTES,
+                                    true),
                             new Packet.Publish(Publication.of("t", new byte[0], 0, false), 0, false),
                             new Packet.Publish(Publication.of("t", new byte[1], 2, false), 1, false),
                             new Packet.Ack(PacketType.PUBREL, 1, 0),
@@ -109,7 +120,8 @@ class PacketDecoderTest {
     @CsvSource({
         "0, C0:, 82, first packet",
         "5, 10:, 82, only once",
-        "0, 10: 0006 4D5149736470 03 02 0000 0001 63, 84, MQTT 3.1 is",
+        "0, 10: 0006 4D5149736470 04 02 0000 0001 63, 84, MQIsdp protocol level 4",
+        "0, 10: 0006 4D5149736470 03 02 0000 0000, 85, no client id",
         "0, 10: 0004 4D515454 06, 84, level 6",
         "0, 10: 0004 4D515455 04, 81, protocol name",
         "0, 10: 0004 4D515454 04 03 0000 0000, 81, reserved",

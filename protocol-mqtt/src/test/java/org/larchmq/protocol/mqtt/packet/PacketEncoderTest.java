@@ -109,4 +109,11 @@ class PacketEncoderTest {
             }
         });
     }
+
+    @Test
+    void aClientWhoseConnectIsUnreadGetsNoConnackInAGuessedVersion() {
+        var encoder = new PacketEncoder(new PacketDecoder(Packet.MAX_BYTES));
+        assertThat(encoder.refusal(PacketType.CONNACK, ReasonCode.SERVER_UNAVAILABLE, "stopping"))
+                .isNull();
+    }
 }
