@@ -131,6 +131,22 @@ mqtt:
   ## published.
   # willGrace: 30s
 
+  ## Most topic filters of one MQTT session. Each also counts towards
+  ## limits.maxConsumersPerConnection.
+  # maxFilters: 5000
+
+  ## How long an absent client keeps an MQTT session that has no expiry of its own, as in MQTT 3.1.1.
+  ## The session is then deleted with its messages. A duration such as 30d, or none.
+  # sessionExpiry: none
+
+  ## Acknowledge and drop a forbidden MQTT publication or will, where a refusal would close the
+  ## connection. Drops are counted and audited.
+  # dropForbidden: false
+
+  ## Send an MQTT client one copy of a message that matches several of its filters, instead of a copy
+  ## for each.
+  # mergeOverlapping: false
+
 rocketmq:
   ## Port for RocketMQ remoting without TLS: the name server and the broker in one. 0 picks a free
   ## port. auto: 9876 if network.protocols has rocketmq, otherwise closed.

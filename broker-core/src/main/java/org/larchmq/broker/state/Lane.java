@@ -81,7 +81,7 @@ public final class Lane {
         overflowEnd = logged.endOffset();
     }
 
-    /** Whether an older message, which went to the log only for want of memory, is not committed yet. */
+    /** Whether an older message, which it must not overtake, is not committed yet. */
     public boolean isBehindUncommitted(MemoryQueue.Message message) {
         return overflowEnd > visibleEnd && message.loggedBefore() > visibleEnd;
     }

@@ -130,7 +130,11 @@ final class Queues {
         int flags = RowFlags.of(message.isVolatile, mayExpire, message.keyHash);
         long place = lane.logged().append(message.physicalOffset, message.entryBytes, message.tagHash, flags);
         if (mayExpire) expiring.note(lane, place, message.expirationMillis);
-        if (message.isVolatile || message.isNonPersistent || !destination.hasDurableSubscriptions()) lane.overflowed();
+        // a topic often carries a state, whose latest value must arrive last whatever its delivery mode
+        if (destination.isTopic()
+                || message.isVolatile
+                || message.isNonPersistent
+                || !destination.hasDurableSubscriptions()) lane.overflowed();
         retain(destination, message, place);
         arrivals.arrived(lane, place, message.physicalOffset, entryMillis);
         uncommitted.appended(lane);

@@ -68,7 +68,10 @@ final class LeaderOperations implements MqttOperations {
                 session.isConnected(),
                 session.isPersistent(),
                 session.expiresAtMillis() == Long.MAX_VALUE ? 0 : session.expiresAtMillis(),
-                session.filters().stream().map(SessionFilter::text).toList(),
+                session.filters().stream()
+                        .filter(filter -> !filter.isCompleting())
+                        .map(SessionFilter::text)
+                        .toList(),
                 session.filters().stream()
                         .filter(filter -> !services.shared().hasSeveralMembers(filter.text()))
                         .map(session::subscriptionOf)
@@ -153,7 +156,8 @@ final class LeaderOperations implements MqttOperations {
                 services.retained().bytes(),
                 incidents.refusedPublications(),
                 incidents.oversizedDeliveries(),
-                incidents.publishedWills())));
+                incidents.publishedWills(),
+                incidents.droppedPublications())));
     }
 
     @Override

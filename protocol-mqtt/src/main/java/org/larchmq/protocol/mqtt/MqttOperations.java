@@ -29,7 +29,7 @@ public interface MqttOperations {
     record RetainedInfo(String topic, int qos, int sizeBytes, long expiresAtMillis) {}
 
     /**
-     * The last three count since this broker became the leader.
+     * The last four count since this broker became the leader.
      *
      * @param oversizedDeliveries messages that exceeded their subscriber's maximum packet size
      */
@@ -40,7 +40,8 @@ public interface MqttOperations {
             long retainedBytes,
             long refusedPublications,
             long oversizedDeliveries,
-            long publishedWills) {}
+            long publishedWills,
+            long droppedPublications) {}
 
     /**
      * The subscriptions that belong to no session.

@@ -8,6 +8,7 @@ import org.larchmq.broker.session.RecordStore;
 import org.larchmq.protocol.connection.Leadership;
 import org.larchmq.protocol.mqtt.retained.RetainedMessages;
 import org.larchmq.protocol.mqtt.session.Incidents;
+import org.larchmq.protocol.mqtt.session.RedundantCopies;
 import org.larchmq.protocol.mqtt.session.RetainedWrites;
 import org.larchmq.protocol.mqtt.session.Services;
 import org.larchmq.protocol.mqtt.session.SessionLoader;
@@ -31,6 +32,7 @@ final class MqttService {
                 retained,
                 new RetainedWrites(retained, leadership.door()),
                 new SharedSubscriptions(),
+                new RedundantCopies(),
                 new Incidents(),
                 settings.policy());
         this.sessions = new Sessions(services, settings.maxSessions(), settings.willGraceMillis());

@@ -54,6 +54,8 @@ class InterruptedDeliveryTest extends MqttFixture {
         client.subscribe(name, 2);
         int abandoned = client.receive().id();
         client.unsubscribe(name);
+        // as in a record of release 0.4, which gave up unanswered deliveries
+        broker.changeSession(name, session -> session.filter(name).unanswered().clear());
         client = resume();
         client.expectSuccess(Type.PUBREL, abandoned);
         client.subscribe(name, 2 | MqttTestClient.NO_RETAINED);

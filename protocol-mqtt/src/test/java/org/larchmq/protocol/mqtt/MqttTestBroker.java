@@ -1,5 +1,7 @@
 package org.larchmq.protocol.mqtt;
 
+import static org.larchmq.broker.ShardedCluster.await;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +17,7 @@ import org.larchmq.protocol.mqtt.session.Session;
 /** An in-process broker with an MQTT port. */
 public final class MqttTestBroker implements AutoCloseable {
     private final BrokerSettings settings;
-    private final MqttSettings mqtt;
+    private MqttSettings mqtt;
     private MqttProtocol protocol;
     private Broker broker;
 
@@ -47,6 +49,11 @@ public final class MqttTestBroker implements AutoCloseable {
     public void restart() {
         close();
         start();
+    }
+
+    void restartWith(MqttSettings changed) {
+        mqtt = changed;
+        restart();
     }
 
     public int port() {
@@ -82,6 +89,7 @@ public final class MqttTestBroker implements AutoCloseable {
     }
 
     public MqttOperations operations() {
+        await("MQTT is served", () -> protocol.operations().isPresent());
         return protocol.operations().orElseThrow();
     }
 

@@ -127,10 +127,11 @@ class QosTest extends MqttFixture {
         MqttTestPacket first = client.receive();
         MqttTestPacket second = client.receive();
         client.unsubscribe(name);
-        assertThat(subscriptions()).isZero();
         client.ack(first);
         client.disconnect();
-        resume().expectSuccess(Type.PUBREL, second.id());
+        MqttTestPacket repeated = resume().receive();
+        assertThat(repeated.id()).isEqualTo(second.id());
+        assertThat(repeated.text()).isEqualTo("b");
     }
 
     @Test
@@ -171,5 +172,18 @@ class QosTest extends MqttFixture {
         List<String> texts = List.of("a".repeat(900_000), "b".repeat(900_000), "c".repeat(900_000), "d");
         texts.forEach(text -> publisher().publish(name, text, 2));
         assertThat(takeAll(client).equals(texts)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "/#"})
+    void qos0DoesNotOvertakeAMessageThatAwaitsItsCommit(String wildcard) {
+        MqttTestClient panel = resume();
+        panel.subscribe(name + wildcard, 1);
+        for (int i = 0; i < 20; i++) {
+            byte[] first = new MqttTestBytes().text(name).u16(1).u8(0).u8('1').packet(0x32);
+            byte[] second = new MqttTestBytes().text(name).u8(0).u8('2').packet(0x30);
+            publisher().writeRaw(new MqttTestBytes().raw(first).raw(second).bytes());
+            assertThat(panel.take().text() + panel.take().text()).isEqualTo("12");
+        }
     }
 }

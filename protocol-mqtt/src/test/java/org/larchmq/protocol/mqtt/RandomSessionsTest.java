@@ -52,8 +52,12 @@ class RandomSessionsTest extends MqttFixture {
             clients.forEach(ModelClient::finish);
             return sessions().stream().allMatch(session -> session.inFlight() == 0);
         });
-        assertThat(subscriptions())
-                .isEqualTo(clients.stream().mapToInt(ModelClient::filterCount).sum());
+        int filters = clients.stream().mapToInt(ModelClient::filterCount).sum();
+        await("only the filters have subscriptions", () -> {
+            clients.forEach(ModelClient::poll);
+            clients.forEach(ModelClient::finish);
+            return subscriptions() == filters;
+        });
         sessions().forEach(session -> connect(v5(session.clientId())));
         assertThat(subscriptions()).isZero();
     }

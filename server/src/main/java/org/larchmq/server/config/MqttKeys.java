@@ -5,7 +5,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.protocol.mqtt.MqttSettings;
+import org.larchmq.protocol.mqtt.packet.Packet;
 import org.larchmq.protocol.mqtt.retained.RetainedLimits;
+import org.larchmq.protocol.mqtt.session.SessionPolicy;
 
 /** The broker-wide limits of MQTT. */
 @NullMarked
@@ -44,8 +46,42 @@ final class MqttKeys {
             DestinationSettings.MQTT_MAX_QUEUED.defaultText(),
             DestinationSettings.MQTT_MAX_QUEUED.meaning());
 
-    static final List<SettingKey> ALL =
-            List.of(MAX_PACKET, MAX_QUEUED, MAX_SESSIONS, MAX_RETAINED, MAX_RETAINED_SIZE, WILL_GRACE);
+    private static final SettingKey MAX_FILTERS = new SettingKey(
+            "mqtt.maxFilters",
+            SettingType.WHOLE_NUMBER,
+            "",
+            "5000",
+            "Most topic filters of one MQTT session. Each also counts towards limits.maxConsumersPerConnection.");
+    private static final SettingKey SESSION_EXPIRY = new SettingKey(
+            "mqtt.sessionExpiry",
+            SettingType.TEXT,
+            "",
+            "none",
+            "How long an absent client keeps an MQTT session that has no expiry of its own, as in MQTT 3.1.1. The session is then deleted with its messages. A duration such as 30d, or none.");
+    private static final SettingKey DROP_FORBIDDEN = new SettingKey(
+            "mqtt.dropForbidden",
+            SettingType.SWITCH,
+            "",
+            "false",
+            "Acknowledge and drop a forbidden MQTT publication or will, where a refusal would close the connection. Drops are counted and audited.");
+    private static final SettingKey MERGE_OVERLAPPING = new SettingKey(
+            "mqtt.mergeOverlapping",
+            SettingType.SWITCH,
+            "",
+            "false",
+            "Send an MQTT client one copy of a message that matches several of its filters, instead of a copy for each.");
+
+    static final List<SettingKey> ALL = List.of(
+            MAX_PACKET,
+            MAX_QUEUED,
+            MAX_SESSIONS,
+            MAX_RETAINED,
+            MAX_RETAINED_SIZE,
+            WILL_GRACE,
+            MAX_FILTERS,
+            SESSION_EXPIRY,
+            DROP_FORBIDDEN,
+            MERGE_OVERLAPPING);
 
     private MqttKeys() {}
 
@@ -56,7 +92,21 @@ final class MqttKeys {
                 .withMaxSessions((int) atMost("10000000", MAX_SESSIONS, values))
                 .withRetained(new RetainedLimits(
                         (int) atMost("10000000", MAX_RETAINED, values), atMost("64GiB", MAX_RETAINED_SIZE, values)))
-                .withWillGraceMillis(atMost("1d", WILL_GRACE, values));
+                .withWillGraceMillis(atMost("1d", WILL_GRACE, values))
+                .withPolicy(new SessionPolicy(
+                        (int) atMost("20000", MAX_FILTERS, values),
+                        expirySeconds((String) values.apply(SESSION_EXPIRY)),
+                        (Boolean) values.apply(DROP_FORBIDDEN),
+                        (Boolean) values.apply(MERGE_OVERLAPPING)));
+    }
+
+    private static long expirySeconds(String text) {
+        if (text.equalsIgnoreCase("none")) return Packet.NEVER;
+        try {
+            return ((Long) SettingType.DURATION.parse(text) + 999) / 1000;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(SESSION_EXPIRY.name() + " must be none, or a duration such as 30d", e);
+        }
     }
 
     private static long atMost(String maximum, SettingKey key, Function<SettingKey, Object> values) {

@@ -83,15 +83,24 @@ public record MqttHealth(MqttOperations.Figures figures, MqttOperations.Orphans 
                 "larchmq_mqtt_retained_limit_bytes",
                 "The setting mqtt.maxRetainedSize.",
                 settings.retained().maxBytes());
-        addCounters(out, figures.refusedPublications(), figures.oversizedDeliveries(), figures.publishedWills());
+        addCounters(
+                out,
+                figures.refusedPublications(),
+                figures.oversizedDeliveries(),
+                figures.publishedWills(),
+                figures.droppedPublications());
     }
 
     /** For a broker that does not serve MQTT. An alert would miss the first increase of a series that appears with a new leader. */
     static void addZeroCounters(Exposition out) {
-        addCounters(out, 0, 0, 0);
+        addCounters(out, 0, 0, 0, 0);
     }
 
-    private static void addCounters(Exposition out, long refused, long oversized, long wills) {
+    private static void addCounters(Exposition out, long refused, long oversized, long wills, long dropped) {
+        out.counter(
+                "larchmq_mqtt_publications_dropped",
+                "Forbidden MQTT publications and wills that mqtt.dropForbidden has dropped.",
+                dropped);
         out.counter("larchmq_mqtt_publications_refused", "MQTT publications that were refused.", refused);
         out.counter(
                 "larchmq_mqtt_deliveries_oversized",

@@ -34,6 +34,7 @@ import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.mqtt.MqttProtocol;
 import org.larchmq.protocol.mqtt.MqttSettings;
 import org.larchmq.protocol.mqtt.retained.RetainedLimits;
+import org.larchmq.protocol.mqtt.session.SessionPolicy;
 import org.larchmq.server.config.Configuration.Given;
 import org.larchmq.server.config.Configuration.Value;
 import org.larchmq.server.ldap.LdapSettings;
@@ -82,6 +83,8 @@ class ConfigurationTest {
         texts.putAll(Map.of("mqtt.webSocketPort", "97", "mqtt.webSocketTlsPort", "98"));
         texts.putAll(Map.of("mqtt.maxPacket", "2KiB", "mqtt.maxSessions", "3", "mqtt.willGrace", "4s"));
         texts.putAll(Map.of("mqtt.maxRetained", "5", "mqtt.maxRetainedSize", "6KiB", "mqtt.maxQueued", "7"));
+        texts.putAll(Map.of("mqtt.maxFilters", "8", "mqtt.sessionExpiry", "9d"));
+        texts.putAll(Map.of("mqtt.dropForbidden", "true", "mqtt.mergeOverlapping", "true"));
         texts.put("network.webSocketOrigins", "https://a, http://b:1");
         texts.putAll(Map.of(
                 "rocketmq.port",
@@ -211,6 +214,7 @@ class ConfigurationTest {
                         .withMaxPacketBytes(2048)
                         .withMaxSessions(3)
                         .withRetained(new RetainedLimits(5, 6 << 10))
+                        .withPolicy(new SessionPolicy(8, 9 * 86_400, true, true))
                         .withWillGraceMillis(4000));
         assertThat(settings.network().tuning()).isEqualTo(new LoopTuning(false, false));
         assertThat(settings.store().retention()).isEqualTo(new RetentionLimits(208 << 20, 209));

@@ -35,7 +35,7 @@ public final class ConnectedClient {
         this.slot = slot;
         this.publications = new Publications(context, connect.isV5());
         this.deliveries = new Deliveries(context, connect.receiveMaximum());
-        this.subscriptions = new Subscriptions(context, deliveries);
+        this.subscriptions = new Subscriptions(context, deliveries, this::deleteCompleted);
     }
 
     /** Resumes the session's subscriptions, before CONNACK. */
@@ -60,6 +60,11 @@ public final class ConnectedClient {
                 watchPostponed();
                 done.run();
             }));
+    }
+
+    private void deleteCompleted() {
+        if (isRunningAlone) connection.schedule(this::deleteCompleted, POSTPONED_RETRY_MILLIS);
+        else runAlone(done -> context.later(() -> subscriptions.deleteCompleted(done)));
     }
 
     public void handle(Packet packet) {

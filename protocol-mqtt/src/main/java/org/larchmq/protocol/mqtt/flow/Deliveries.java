@@ -33,6 +33,7 @@ final class Deliveries {
     private final FlowContext context;
     private final int window;
     private final Exchanges exchanges;
+    private final Overlaps overlaps;
     private final OrderedTasks writes;
     private final Map<Subscription, Offer> waiting = new LinkedHashMap<>(0);
     private final Set<OutboundMessage> unwritten = new HashSet<>(0);
@@ -43,11 +44,16 @@ final class Deliveries {
         this.context = context;
         this.window = receiveMaximum == UNSTATED ? DEFAULT_WINDOW : Math.min(receiveMaximum, MAX_WINDOW);
         this.exchanges = new Exchanges(context);
+        this.overlaps = new Overlaps(context, exchanges);
         this.writes = new OrderedTasks(context);
     }
 
     int window() {
         return window;
+    }
+
+    Overlaps overlaps() {
+        return overlaps;
     }
 
     Exchanges exchanges() {
@@ -96,12 +102,16 @@ final class Deliveries {
         return null;
     }
 
-    /** Returns whether the session is too full for a message. It then looks again later, since flights also end without a packet. */
+    /** Returns whether a message must wait for other flights. It then looks again later, since flights also end without a packet. */
     private boolean holdBack(Offer offer) {
-        if (!exchanges.mustHoldBack(offer)) return false;
+        boolean isFull = exchanges.mustHoldBack(offer);
+        if (!isFull && !overlaps.awaitsRedelivery(offer)) return false;
         if (!isRecheckScheduled) {
             isRecheckScheduled = true;
-            context.services().incidents().deliveriesHeldBack(context.session().clientId());
+            if (isFull)
+                context.services()
+                        .incidents()
+                        .deliveriesHeldBack(context.session().clientId());
             context.connection().schedule(this::recheck, RECHECK_MILLIS);
         }
         return true;
@@ -119,6 +129,12 @@ final class Deliveries {
     }
 
     private void send(Offer offer) {
+        Offer admitted = overlaps.admit(offer);
+        if (admitted == null) offer.message().closeBody();
+        else begin(admitted);
+    }
+
+    private void begin(Offer offer) {
         Envelope envelope;
         try {
             envelope = exchanges.begin(offer);
@@ -163,6 +179,14 @@ final class Deliveries {
         Offer offer = take(from);
         if (offer != null) offer.message().closeBody();
         sendWaiting();
+    }
+
+    /** Acknowledges the waiting message of an unsubscribed filter, unless an earlier connection has begun its delivery. */
+    void discardUnsent(Subscription from) {
+        Offer offer = waiting.get(from);
+        if (offer == null || exchanges.awaits(offer.key())) return;
+        withdraw(from);
+        offer.acknowledge().run();
     }
 
     void close() {

@@ -51,8 +51,9 @@ final class Exchanges {
         int excess = all.size() - MAX_INTERRUPTED;
         for (Flight flight : all) {
             String filter = flight.key().filter();
-            SessionFilter listed = context.session().filter(filter);
-            boolean hasSubscription = listed != null && listed.state() != SessionFilter.State.DELETING;
+            SessionFilter listed = context.session().withLabel(filter);
+            boolean hasSubscription =
+                    listed != null && (listed.state() != SessionFilter.State.DELETING || listed.isCompleting());
             boolean mayReturn = (flight.qos() == 2 || excess-- <= 0) && !flight.isSettled() && hasSubscription;
             Flight gone = mayReturn
                     ? interruptedByFilter
@@ -74,6 +75,10 @@ final class Exchanges {
 
     boolean hasInterrupted(String filter) {
         return interruptedByFilter.containsKey(filter);
+    }
+
+    boolean isOpen(Flight.Key key) {
+        return open.keySet().stream().anyMatch(flight -> flight.key().equals(key));
     }
 
     boolean awaits(Flight.Key key) {
@@ -117,7 +122,7 @@ final class Exchanges {
                 flight.packetId(),
                 earlier != null || wanted.isDuplicate(),
                 wanted.retain(),
-                wanted.subscriptionId());
+                wanted.subscriptionIds());
     }
 
     private @Nullable Flight takeInterrupted(Flight.Key key) {

@@ -1,16 +1,19 @@
 package org.larchmq.protocol.mqtt.flow;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.mqtt.message.OutboundMessage;
 import org.larchmq.protocol.mqtt.packet.Envelope;
 import org.larchmq.protocol.mqtt.session.Flight;
+import org.larchmq.protocol.mqtt.session.SessionFilter;
 
 /**
  * A live or retained message for the client.
  *
  * @param envelope without a packet id
+ * @param overlapping the other filters for which this copy stands
  * @param expirationMillis 0 for never
  * @param memoryBytes what it takes while it waits
  * @param acknowledge tells the message's source that it need not be offered again
@@ -20,7 +23,12 @@ record Offer(
         Flight.Key key,
         OutboundMessage message,
         Envelope envelope,
+        List<SessionFilter> overlapping,
         long expirationMillis,
         int memoryBytes,
         Runnable acknowledge,
-        Consumer<ProtocolException> bodyFailed) {}
+        Consumer<ProtocolException> bodyFailed) {
+    Offer withAcknowledge(Runnable other) {
+        return new Offer(key, message, envelope, overlapping, expirationMillis, memoryBytes, other, bodyFailed);
+    }
+}

@@ -8,19 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ProtocolException;
-import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.mqtt.message.OutboundMessage;
 import org.larchmq.protocol.mqtt.message.Publication;
 import org.larchmq.protocol.mqtt.message.TopicFilter;
-import org.larchmq.protocol.mqtt.message.Topics;
-import org.larchmq.protocol.mqtt.packet.Envelope;
 import org.larchmq.protocol.mqtt.retained.RetainedMessage;
 import org.larchmq.protocol.mqtt.retained.RetainedMessages;
-import org.larchmq.protocol.mqtt.session.Flight;
 import org.larchmq.protocol.mqtt.session.RetainedWrites;
 import org.larchmq.protocol.mqtt.session.Services;
 import org.larchmq.protocol.mqtt.session.SessionFilter;
@@ -211,26 +206,14 @@ final class RetainedReplay {
 
     private void offer(Publication retained, int sizeBytes) {
         String topic = retained.topic();
-        var message = new OutboundMessage(retained, context.edge().timeMillis());
         int qos = Math.min(retained.qos(), filter.options().qos());
-        var envelope = new Envelope(qos, 0, false, true, filter.options().subscriptionId());
-        boolean isAllowed = context.services()
-                .leadership()
-                .allows(context.edge().caller(), Permission.CONSUME, Address.topic(Topics.nameOf(topic)));
-        if (!isAllowed || !subscription.accepts(message, envelope)) return;
-        if (qos > 0) offered.put(topic, false);
-        Runnable acknowledge = () -> {
+        Offer offer = subscription.prepareRetained(retained, sizeBytes, () -> {
             offered.replace(topic, true);
             noteProgress(qos == 2);
-        };
-        subscription.offer(new Offer(
-                Flight.Key.ofRetained(filter.text(), retained),
-                message,
-                envelope,
-                retained.expirationMillis(),
-                sizeBytes,
-                acknowledge,
-                failure -> {}));
+        });
+        if (offer == null) return;
+        if (qos > 0) offered.put(topic, false);
+        subscription.offer(offer);
     }
 
     /** @param mustNotRepeat otherwise the progress is saved at the end, or when the client disconnects */
@@ -245,6 +228,7 @@ final class RetainedReplay {
         }
         boolean isComplete = phase == Phase.LIVE && !hasDeferred() && offered.isEmpty();
         if (isComplete) filter.retainedAfter(null);
-        if (isComplete || mustNotRepeat) context.session().trySave();
+        if (mustNotRepeat) context.session().trySave();
+        else if (isComplete) subscription.replayCompleted();
     }
 }

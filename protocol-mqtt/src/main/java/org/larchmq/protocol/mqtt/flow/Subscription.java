@@ -2,9 +2,14 @@ package org.larchmq.protocol.mqtt.flow;
 
 import static java.util.Objects.requireNonNull;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
@@ -14,11 +19,16 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.mqtt.message.OutboundMessage;
+import org.larchmq.protocol.mqtt.message.Publication;
+import org.larchmq.protocol.mqtt.message.Topics;
 import org.larchmq.protocol.mqtt.packet.Envelope;
+import org.larchmq.protocol.mqtt.retained.RetainedMessage;
 import org.larchmq.protocol.mqtt.session.Flight;
 import org.larchmq.protocol.mqtt.session.SessionFilter;
+import org.larchmq.protocol.mqtt.session.Steps;
 import org.larchmq.protocol.session.DeliveryBody;
 import org.larchmq.protocol.session.EdgeConsumer;
 import org.larchmq.protocol.session.EdgeDelivery;
@@ -36,13 +46,31 @@ final class Subscription implements EdgeConsumer.Listener {
     private final SessionFilter filter;
     private final int maxHeld;
     private final Runnable resume = this::resume;
+    private final Listener listener;
+    /** The unanswered deliveries of an earlier connection that may have been retained messages. */
+    private final ArrayDeque<Flight.Key> maybeRetained;
+
+    /** Whether an unanswered delivery of an earlier connection may have lost its message. */
+    private boolean mayLackUnanswered;
+
     private @Nullable EdgeConsumer consumer;
     private @Nullable RetainedReplay replay;
     private int held;
     private boolean isRunning;
     private boolean isRecheckScheduled;
 
-    Subscription(FlowContext context, Deliveries deliveries, SessionFilter filter) {
+    /** Is told of the changes that concern the session's record. */
+    interface Listener {
+        void replayCompleted();
+
+        /** The last delivery of an unsubscribed filter is complete, so its subscription can be deleted. */
+        void deliveriesCompleted();
+    }
+
+    Subscription(FlowContext context, Deliveries deliveries, SessionFilter filter, Listener listener) {
+        this.listener = listener;
+        this.maybeRetained = new ArrayDeque<>(filter.isCompleting() ? filter.unanswered() : Set.of());
+        this.mayLackUnanswered = filter.isCompleting();
         this.context = context;
         this.deliveries = deliveries;
         this.filter = filter;
@@ -79,12 +107,32 @@ final class Subscription implements EdgeConsumer.Listener {
         if (replay != null) replay.supersede();
     }
 
+    /** Starts no further delivery. Those that have begun outlast the connection if the session does, unless other members can take them. */
+    void unsubscribed() {
+        stop();
+        filter.retainedAfter(null);
+
+        if (context.session().isPersistent() && !filter.topics().isShared())
+            filter.unanswered().addAll(context.session().flights().unanswered(filter.label()));
+        if (filter.isCompleting()) {
+            deliveries.discardUnsent(this);
+            start();
+        } else {
+            deliveries.withdraw(this);
+        }
+    }
+
+    void replayCompleted() {
+        listener.replayCompleted();
+    }
+
     boolean hasInterrupted() {
-        return deliveries.exchanges().hasInterrupted(filter.text());
+        return deliveries.exchanges().hasInterrupted(filter.label());
     }
 
     void resume() {
         if (!isRunning) return;
+        while (!maybeRetained.isEmpty() && canOffer()) Steps.attempt(this::repeatRetained);
         if (replay != null && replay.canBeReplaced()) {
             replay.cancel();
             replay = new RetainedReplay(context, this, filter);
@@ -96,7 +144,8 @@ final class Subscription implements EdgeConsumer.Listener {
         requireNonNull(consumer).setCredit(maxHeld - held);
         if (held >= maxHeld) return;
         if (replay != null && replay.awaitsBacklog()) consumer.drain(replay::caughtUp);
-        else if ((replay != null && replay.hasDeferred()) || hasInterrupted()) lookForEnd(consumer);
+        else if ((replay != null && replay.hasDeferred()) || hasInterrupted() || mayLackUnanswered)
+            lookForEnd(consumer);
     }
 
     /** Every delivery sets the credit anew, so this drain completes only when the subscription delivers nothing for now. */
@@ -107,13 +156,56 @@ final class Subscription implements EdgeConsumer.Listener {
             // a shared subscription has no QoS 2, and its other members may always hold some messages
             if (open.hasDeliveredAll() || filter.topics().isShared()) {
                 if (replay != null && replay.hasDeferred()) replay.caughtUp();
-                else deliveries.exchanges().endInterrupted(filter.text());
+                else endInterrupted();
             } else {
                 isRecheckScheduled = true;
                 context.connection().schedule(this::recheck, RECHECK_MILLIS);
             }
             resume();
         });
+    }
+
+    private void endInterrupted() {
+        deliveries.exchanges().endInterrupted(filter.label());
+        mayLackUnanswered = false;
+        for (Flight.Key key : List.copyOf(filter.unanswered())) {
+            if (!deliveries.exchanges().isOpen(key)) completed(key);
+        }
+    }
+
+    private void completed(Flight.Key key) {
+        if (filter.isCompleting() && filter.unanswered().remove(key) && !filter.isCompleting())
+            listener.deliveriesCompleted();
+    }
+
+    private void repeatRetained() {
+        Flight.Key key = maybeRetained.remove();
+        RetainedMessage found = context.services().retained().get(key.topic());
+        if (found == null) return;
+        Offer offer =
+                prepareRetained(Publication.decode(ByteBuffer.wrap(found.message())), found.message().length, () -> {});
+        if (offer != null && offer.key().equals(key)) offer(offer);
+    }
+
+    /** Returns null if the message is not for this client. */
+    @Nullable
+    Offer prepareRetained(Publication retained, int sizeBytes, Runnable acknowledged) {
+        var message = new OutboundMessage(retained, context.edge().timeMillis());
+        int qos = Math.min(retained.qos(), filter.options().qos());
+        var envelope = new Envelope(qos, 0, false, true, filter.options().subscriptionId());
+        Address topic = Address.topic(Topics.nameOf(retained.topic()));
+        boolean isAllowed =
+                context.services().leadership().allows(context.edge().caller(), Permission.CONSUME, topic);
+        if (!isAllowed || !accepts(message, envelope)) return null;
+        var key = Flight.Key.ofRetained(filter.label(), retained);
+        Runnable acknowledge = () -> {
+            acknowledged.run();
+            if (!filter.isCompleting()) return;
+            completed(key);
+            context.session().trySave(); // only the record keeps a retained message from being repeated
+        };
+        return new Offer(
+                key, message, envelope, List.of(), retained.expirationMillis(), sizeBytes, acknowledge, failure -> {});
     }
 
     private void recheck() {
@@ -149,24 +241,23 @@ final class Subscription implements EdgeConsumer.Listener {
     public void deliver(EdgeDelivery delivery, MessageReader reader, DeliveryBody body) {
         var message = new OutboundMessage(
                 reader, body, filter.topics(), context.edge().timeMillis());
-        SessionFilter.Options options = filter.options();
-        int qos = Math.min(message.qos(), options.qos());
-        boolean mayBeRepeated = qos == 1
-                && delivery.deliveryCount() > 1
-                && context.session().flights().isRecovered();
-        var envelope = new Envelope(
-                qos, 0, mayBeRepeated, options.retainAsPublished() && message.retain(), options.subscriptionId());
-        if (accepts(message, envelope)) {
-            MessageRef stored = reader.stored();
-            var key = new Flight.Key(filter.text(), message.topic(), stored.producerId(), stored.sequence());
+        List<SessionFilter> overlapping = deliveries.overlaps().othersMatching(filter, message);
+        boolean mayBeRepeated =
+                delivery.deliveryCount() > 1 && context.session().flights().isRecovered();
+        Envelope envelope = envelopeOf(filter, message, mayBeRepeated);
+        for (SessionFilter other : overlapping) envelope = envelope.merge(envelopeOf(other, message, mayBeRepeated));
+        MessageRef stored = reader.stored();
+        var key = new Flight.Key(filter.label(), message.topic(), stored.producerId(), stored.sequence());
+        if (!isUnsubscribed(key) && accepts(message, envelope)) {
             held++;
             offer(new Offer(
                     key,
                     message,
                     envelope,
+                    overlapping,
                     reader.expirationMillis(),
                     stored.size(),
-                    () -> acknowledge(delivery),
+                    () -> acknowledge(delivery, key),
                     failure -> delivery.fail(OnReturn.causedBy(String.valueOf(failure.getMessage())))));
         } else {
             delivery.acknowledge();
@@ -175,8 +266,25 @@ final class Subscription implements EdgeConsumer.Listener {
         resume();
     }
 
+    private static Envelope envelopeOf(SessionFilter matching, OutboundMessage message, boolean mayBeRepeated) {
+        SessionFilter.Options options = matching.options();
+        int qos = Math.min(message.qos(), options.qos());
+        return new Envelope(
+                qos,
+                0,
+                qos == 1 && mayBeRepeated,
+                options.retainAsPublished() && message.retain(),
+                options.subscriptionId());
+    }
+
+    private boolean isUnsubscribed(Flight.Key key) {
+        return filter.state() == SessionFilter.State.DELETING
+                && !filter.unanswered().contains(key)
+                && !deliveries.exchanges().awaits(key);
+    }
+
     /** @throws ProtocolException to dead-letter an oversized message that another member could have taken */
-    boolean accepts(OutboundMessage message, Envelope envelope) {
+    private boolean accepts(OutboundMessage message, Envelope envelope) {
         String clientId = context.session().clientId();
         if (filter.options().noLocal() && message.publisher().equals(clientId)) return false;
         if (message.topic().startsWith("$") && !filter.topics().matches(message.topic())) return false;
@@ -191,8 +299,9 @@ final class Subscription implements EdgeConsumer.Listener {
         deliveries.offer(this, offer);
     }
 
-    private void acknowledge(EdgeDelivery delivery) {
+    private void acknowledge(EdgeDelivery delivery, Flight.Key key) {
         delivery.acknowledge();
+        completed(key);
         held--;
         resume();
     }

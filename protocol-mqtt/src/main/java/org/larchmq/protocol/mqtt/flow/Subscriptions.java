@@ -26,7 +26,7 @@ import org.larchmq.protocol.mqtt.session.Steps;
 
 /** Keeps a session's filters and the broker's subscriptions in agreement. No other packet is handled meanwhile. */
 @NullMarked
-final class Subscriptions {
+final class Subscriptions implements Subscription.Listener {
     private static final int RETAINED_ALWAYS = 0;
     private static final int RETAINED_IF_NEW = 1;
     /** Another shard may count the previous connection as the consumer for a moment. */
@@ -36,15 +36,22 @@ final class Subscriptions {
     private static final int ATTEMPTS_WHILE_DELETING = 150;
 
     private static final long RETRY_MILLIS = 100;
+    /** Beyond this, one write of the record covers the replays that complete within {@link #RETRY_MILLIS}. */
+    private static final int FEW_FILTERS = 100;
 
     private final FlowContext context;
     private final Session session;
     private final Deliveries deliveries;
-    private final Map<String, Subscription> open = new LinkedHashMap<>(2);
+    private final Map<SessionFilter, Subscription> open = new LinkedHashMap<>(2);
     /** The filters of interrupted SUBSCRIBE packets that need a shard which was down at CONNECT. */
     private final Set<SessionFilter> postponed = new LinkedHashSet<>(0);
 
-    Subscriptions(FlowContext context, Deliveries deliveries) {
+    private final Runnable deletionDue;
+    private boolean isSaveScheduled;
+
+    /** @param deletionDue asks for a call of {@link #deleteCompleted} */
+    Subscriptions(FlowContext context, Deliveries deliveries, Runnable deletionDue) {
+        this.deletionDue = deletionDue;
         this.context = context;
         this.session = context.session();
         this.deliveries = deliveries;
@@ -68,15 +75,21 @@ final class Subscriptions {
             else done.accept(answer);
         };
         switch (filter.state()) {
-            case DELETING -> delete(filter, done);
+            case DELETING -> {
+                if (filter.isCompleting()) reopen(filter, resumed);
+                else delete(filter, done);
+            }
             case CREATING -> create(filter, resumed);
-            // opening a subscription that an operator has deleted would create it again, and hide the gap
-            case ACTIVE, SUSPENDED ->
-                find(filter, found -> {
-                    if (found instanceof Answer.Refused) resumed.accept(found);
-                    else open(filter, 1, resumed);
-                });
+            case ACTIVE, SUSPENDED -> reopen(filter, resumed);
         }
+    }
+
+    /** Just opening a subscription that an operator has deleted would create it again, and hide the gap. */
+    private void reopen(SessionFilter filter, Consumer<Answer> done) {
+        find(filter, found -> {
+            if (found instanceof Answer.Refused) done.accept(found);
+            else open(filter, 1, done);
+        });
     }
 
     private boolean isReachable(SessionFilter filter) {
@@ -127,6 +140,10 @@ final class Subscriptions {
         boolean isGone = why.code() == ErrorCode.SUBSCRIPTION_UNKNOWN || why.code() == ErrorCode.INVALID_DESTINATION;
         if (!isForbidden && !isGone && filter.state() != State.CREATING) {
             done.accept(why);
+            return;
+        }
+        if (filter.isCompleting()) {
+            delete(filter, done);
             return;
         }
         context.services().incidents().subscriptionLost(session.clientId(), filter.text(), why.why());
@@ -186,15 +203,15 @@ final class Subscriptions {
                                 + "'; subscribe again when all shards are available"));
             return;
         }
-        var subscription = new Subscription(context, deliveries, filter);
+        var subscription = new Subscription(context, deliveries, filter, this);
         subscription.open(answer -> {
             if (Steps.isRefused(answer, ErrorCode.SUBSCRIPTION_IN_USE) && attempt < ATTEMPTS_WHILE_IN_USE) {
                 context.connection().schedule(() -> open(filter, attempt + 1, done), RETRY_MILLIS);
                 return;
             }
             if (!(answer instanceof Answer.Refused)) {
-                open.put(filter.text(), subscription);
-                filter.state(State.ACTIVE);
+                open.put(filter, subscription);
+                if (!filter.isCompleting()) filter.state(State.ACTIVE);
             }
             done.accept(answer);
         });
@@ -263,7 +280,10 @@ final class Subscriptions {
             if (!Steps.isRefused(answer, ErrorCode.SUBSCRIPTION_UNKNOWN)) request.answer = answer;
             next.accept(Answer.DONE);
         };
-        if (earlier != null && earlier.state() == State.DELETING) {
+        if (earlier != null && isKeptForDeliveries(earlier)) {
+            session.setAside(earlier);
+            next.accept(Answer.DONE);
+        } else if (earlier != null && earlier.state() == State.DELETING) {
             // it still has the messages that the client has given up
             session.unsubscribe(earlier, context.edge(), prepared);
         } else if (earlier == null && context.services().subscriptions().exists(shared)) {
@@ -317,7 +337,7 @@ final class Subscriptions {
             next.accept(Answer.DONE);
             return;
         }
-        boolean isNew = !open.containsKey(filter.text());
+        boolean isNew = !open.containsKey(filter);
         Consumer<Answer> opened = answer -> {
             request.answer = answer;
             if (!(answer instanceof Answer.Refused)) applyOptions(request, filter, isNew);
@@ -331,7 +351,7 @@ final class Subscriptions {
         filter.options(request.options(filter.topics()));
         if (isNew) filter.retainedAfter(null);
         if (!request.wantsRetained(isNew) || !RetainedReplay.mayBeNeeded(context.services(), filter.topics())) return;
-        requireNonNull(open.get(filter.text())).stopForNewReplay();
+        requireNonNull(open.get(filter)).stopForNewReplay();
         filter.requestRetained(request.timeMillis);
     }
 
@@ -349,6 +369,21 @@ final class Subscriptions {
         open.values().forEach(Subscription::start);
     }
 
+    @Override
+    public void replayCompleted() {
+        if (open.size() <= FEW_FILTERS) {
+            session.trySave();
+        } else if (!isSaveScheduled) {
+            isSaveScheduled = true;
+            context.connection().schedule(this::saveProgress, RETRY_MILLIS);
+        }
+    }
+
+    private void saveProgress() {
+        isSaveScheduled = false;
+        session.trySave();
+    }
+
     // ---- UNSUBSCRIBE
 
     void unsubscribe(Packet.Unsubscribe packet, Runnable done) {
@@ -356,10 +391,16 @@ final class Subscriptions {
         Set<SessionFilter> ending = new LinkedHashSet<>();
         for (String text : packet.filters()) {
             SessionFilter filter = session.filter(text);
-            reasons.add(filter != null && ending.add(filter) ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
+            boolean exists = filter != null && !isKeptForDeliveries(filter) && ending.add(filter);
+            reasons.add(exists ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
         }
         postponed.removeAll(ending);
-        ending.forEach(filter -> filter.state(State.DELETING));
+        for (SessionFilter filter : ending) {
+            filter.state(State.DELETING);
+            Subscription subscription = open.get(filter);
+            if (subscription != null) subscription.unsubscribed();
+        }
+        ending.removeIf(SessionFilter::isCompleting);
         session.save();
         context.whenDurable(() -> Steps.each(ending, this::closeAndDelete, deleted -> {
             session.trySave();
@@ -368,9 +409,29 @@ final class Subscriptions {
         }));
     }
 
+    @Override
+    public void deliveriesCompleted() {
+        deletionDue.run();
+    }
+
+    /** Deletes the subscriptions that were kept for their unanswered deliveries, and have none left. */
+    void deleteCompleted(Runnable done) {
+        List<SessionFilter> completed = session.filters().stream()
+                .filter(filter -> isKeptForDeliveries(filter) && !filter.isCompleting())
+                .toList();
+        Steps.each(completed, this::closeAndDelete, deleted -> {
+            session.trySave();
+            done.run();
+        });
+    }
+
+    private boolean isKeptForDeliveries(SessionFilter filter) {
+        return filter.state() == State.DELETING && open.containsKey(filter);
+    }
+
     private void closeAndDelete(SessionFilter filter, Consumer<Answer> done) {
-        deliveries.exchanges().endInterrupted(filter.text());
-        Subscription subscription = open.remove(filter.text());
+        deliveries.exchanges().endInterrupted(filter.label());
+        Subscription subscription = open.remove(filter);
         if (subscription == null) delete(filter, done);
         else subscription.close(closed -> delete(filter, done));
     }

@@ -108,8 +108,7 @@ final class PacketEncoder {
         if (envelope.qos() > 0) fields.putShort(envelope.packetId());
         ByteWriter properties = new ByteWriter(16);
         if (client.isV5()) putProperties(properties, message.properties());
-        if (envelope.subscriptionId() > 0)
-            putVariable(properties.putByte(SUBSCRIPTION_IDENTIFIER), envelope.subscriptionId());
+        for (int id : envelope.subscriptionIds()) putVariable(properties.putByte(SUBSCRIPTION_IDENTIFIER), id);
         int flags = (envelope.isDuplicate() && envelope.qos() > 0 ? 8 : 0)
                 | (envelope.qos() << 1)
                 | (envelope.retain() ? 1 : 0);

@@ -1,6 +1,8 @@
 package org.larchmq.protocol.mqtt.session;
 
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
 import org.larchmq.protocol.mqtt.message.Publication;
 
 /**
@@ -18,8 +20,21 @@ public final class Flight {
         COMPLETED
     }
 
-    /** Recognizes a redelivery. It includes the filter, because overlapping filters each deliver a copy. */
+    /** Recognizes a redelivery. It includes the filter's label, because overlapping filters each deliver a copy. */
     public record Key(String filter, String topic, long producerId, long sequence) {
+        /** The key of the same message in another subscription. */
+        public Key through(String other) {
+            return new Key(other, topic, producerId, sequence);
+        }
+
+        void encode(ByteWriter out) {
+            out.putString(filter).putString(topic).putLong(producerId).putLong(sequence);
+        }
+
+        static Key decode(ByteReader in) {
+            return new Key(in.getString(), in.getString(), in.getLong(), in.getLong());
+        }
+
         /** A retained message has no id, so its time and checksum stand in. */
         public static Key ofRetained(String filter, Publication message) {
             return new Key(filter, message.topic(), message.publishedMillis(), Receipts.checksum(message));

@@ -78,6 +78,15 @@ public final class Flights {
                 .toList();
     }
 
+    /** The messages of a filter that the client may not have received. */
+    public List<Flight.Key> unanswered(String filter) {
+        return inOrder().stream()
+                .filter(flight -> flight.state == Flight.State.PUBLISHED && !flight.isSettled)
+                .map(Flight::key)
+                .filter(key -> key.filter().equals(filter))
+                .toList();
+    }
+
     public int size() {
         return byPacketId.size();
     }
@@ -125,9 +134,8 @@ public final class Flights {
     private void step(Flight flight, Flight.State next) {
         flight.order = ++lastOrder;
         if (hasRecord(flight)) {
-            Flight.Key key = flight.key();
-            ByteWriter out = Records.writer().putString(key.filter()).putString(key.topic());
-            out.putLong(key.producerId()).putLong(key.sequence());
+            ByteWriter out = Records.writer();
+            flight.key().encode(out);
             out.putLong(flight.order)
                     .putByte(next == Flight.State.PUBLISHED ? UNANSWERED : flight.isSettled ? ABANDONED : RECEIVED);
             requireNonNull(store).put(recordKey(flight), out.toByteArray());
@@ -135,9 +143,8 @@ public final class Flights {
         flight.state = next;
     }
 
-    void load(int packetId, ByteReader in) {
-        var flight =
-                new Flight(packetId, 2, new Flight.Key(in.getString(), in.getString(), in.getLong(), in.getLong()));
+    void load(int packetId, Flight.Key key, ByteReader in) {
+        var flight = new Flight(packetId, 2, key);
         flight.order = in.getLong();
         int step = in.getByte();
         if (step != UNANSWERED) flight.state = Flight.State.RECEIVED;

@@ -14,6 +14,7 @@ public record Services(
         RetainedMessages retained,
         RetainedWrites retainedWrites,
         SharedSubscriptions shared,
+        RedundantCopies redundantCopies,
         Incidents incidents,
         SessionPolicy policy) {
     public MqttSubscriptions subscriptions() {

@@ -3,11 +3,13 @@ package org.larchmq.protocol.mqtt.session;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.access.Identity;
@@ -15,6 +17,7 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.MqttSubscriptions;
 import org.larchmq.broker.session.MqttTerms;
 import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.mqtt.packet.Packet;
@@ -31,9 +34,13 @@ public final class Session {
     private final Map<String, SessionFilter> filters = new LinkedHashMap<>(2);
     private final Receipts receipts;
     private final Flights flights;
+    private final Object identity = new Object();
     private long expirySeconds;
     /** 0 while the client is connected. */
     private long disconnectedAtMillis;
+
+    /** The unshared filters with wildcards; null after a change. */
+    private @Nullable List<SessionFilter> wildcards;
 
     private boolean hasGap;
     private boolean isEnding;
@@ -68,6 +75,11 @@ public final class Session {
         return flights;
     }
 
+    /** Tells sessions apart without keeping them in memory. */
+    Object identity() {
+        return identity;
+    }
+
     // ---- filters
 
     public Collection<SessionFilter> filters() {
@@ -76,6 +88,44 @@ public final class Session {
 
     public @Nullable SessionFilter filter(String text) {
         return filters.get(text);
+    }
+
+    public @Nullable SessionFilter withLabel(String label) {
+        SessionFilter likely = filters.get(label);
+        if (likely != null && likely.label().equals(label)) return likely;
+        return filters().stream()
+                .filter(each -> each.label().equals(label))
+                .findAny()
+                .orElse(null);
+    }
+
+    /** Frees the text of an unsubscribed filter that is still completing its deliveries, for a new one with its own subscription. */
+    public void setAside(SessionFilter filter) {
+        filters.remove(filter.text());
+        filters.put(asideKey(filter), filter);
+    }
+
+    private static String asideKey(SessionFilter filter) {
+        return '\0' + filter.label();
+    }
+
+    /** Release 0.4 recorded the filter's text instead of its label. */
+    Flight.Key labelled(Flight.Key recorded) {
+        SessionFilter filter = withLabel(recorded.filter()) == null ? filters.get(recorded.filter()) : null;
+        return filter == null ? recorded : recorded.through(filter.label());
+    }
+
+    /** The active, unshared filters that match a topic. */
+    public List<SessionFilter> matching(String topic) {
+        if (wildcards == null)
+            wildcards = filters().stream()
+                    .filter(each ->
+                            each.topics().hasWildcard() && !each.topics().isShared())
+                    .toList();
+        return Stream.concat(Stream.ofNullable(filters.get(topic)), wildcards.stream())
+                .filter(each -> each.state() == SessionFilter.State.ACTIVE
+                        && each.topics().matches(topic))
+                .toList();
     }
 
     public boolean isSubscribed(String text) {
@@ -114,6 +164,7 @@ public final class Session {
         while (!filter.topics().isShared() && services.subscriptions().exists(subscriptionOf(filter)))
             filter.nextGeneration();
         filters.put(filter.text(), filter);
+        wildcards = null;
         services.shared().join(filter.topics(), this);
     }
 
@@ -125,6 +176,7 @@ public final class Session {
     public void unsubscribe(SessionFilter filter, EdgeSession edge, Consumer<Answer> done) {
         String text = filter.text();
         filter.state(SessionFilter.State.DELETING);
+        filter.unanswered().clear();
         services.shared().leave(text, clientId);
         Consumer<Answer> deleted = answer -> {
             if (answer instanceof Answer.Refused why
@@ -133,7 +185,8 @@ public final class Session {
                 services.incidents().updateFailed(clientId, why.why());
                 done.accept(why);
             } else {
-                filters.remove(text);
+                if (!filters.remove(text, filter)) filters.remove(asideKey(filter));
+                wildcards = null;
                 done.accept(Answer.DONE);
             }
         };
@@ -252,14 +305,19 @@ public final class Session {
 
     private byte[] encode() {
         boolean mayExpire = effectiveExpirySeconds() != Packet.NEVER;
-        return owner.encode(Records.writer())
+        ByteWriter out = owner.encode(Records.writer())
                 .putByte(isPersistent ? 1 : 0)
                 .putByte(hasGap ? 1 : 0)
                 .putByte(isEnding ? 1 : 0)
                 .putLong(expirySeconds)
                 .putLong(mayExpire ? disconnectedAtMillis : 0) // spares each connection two writes
-                .putList(filters(), SessionFilter::encode)
-                .toByteArray();
+                .putList(filters(), SessionFilter::encode);
+        List<Flight.Key> unanswered = filters().stream()
+                .filter(SessionFilter::isCompleting)
+                .flatMap(filter -> filter.unanswered().stream())
+                .toList();
+        if (!unanswered.isEmpty()) out.putList(unanswered, Flight.Key::encode);
+        return out.toByteArray();
     }
 
     /** @throws ProtocolException if the value is not the record of a session */
@@ -274,9 +332,22 @@ public final class Session {
         session.isEnding = in.getByte() != 0;
         session.expirySeconds = in.getLong();
         session.disconnectedAtMillis = in.getLong();
-        in.getList(SessionFilter::decode).forEach(filter -> session.filters.put(filter.text(), filter));
+        in.getList(SessionFilter::decode).forEach(session::loadFilter);
+        if (in.remaining() > 0) in.getList(Flight.Key::decode).forEach(session::loadUnanswered);
         session.stored = value;
         session.flights.markRecovered();
         return session;
+    }
+
+    private void loadFilter(SessionFilter filter) {
+        SessionFilter earlier = filters.get(filter.text());
+        if (earlier != null) setAside(earlier);
+        filters.put(filter.text(), filter);
+    }
+
+    private void loadUnanswered(Flight.Key key) {
+        SessionFilter filter = withLabel(key.filter());
+        if (filter == null) throw ProtocolException.malformed("an unanswered delivery has no filter");
+        filter.unanswered().add(key);
     }
 }

@@ -1,5 +1,7 @@
 package org.larchmq.protocol.mqtt.session;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ByteReader;
@@ -24,6 +26,7 @@ public final class SessionFilter {
     public record Options(int qos, boolean noLocal, boolean retainAsPublished, int subscriptionId) {}
 
     private final TopicFilter topics;
+    private final Set<Flight.Key> unanswered = new LinkedHashSet<>(0);
     private Options options;
     private State state = State.CREATING;
     private int generation = 1;
@@ -66,6 +69,16 @@ public final class SessionFilter {
 
     public void state(State next) {
         state = next;
+    }
+
+    /** The deliveries that had begun at UNSUBSCRIBE, and must still be completed (MQTT-3.10.4-3). The caller may change the set. */
+    public Set<Flight.Key> unanswered() {
+        return unanswered;
+    }
+
+    /** Whether the subscription is kept only for its {@link #unanswered} deliveries. */
+    public boolean isCompleting() {
+        return state == State.DELETING && !unanswered.isEmpty();
     }
 
     /** The topic after which the client is still owed retained messages: empty for all of them, null for none. */

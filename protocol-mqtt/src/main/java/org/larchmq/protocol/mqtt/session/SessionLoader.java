@@ -71,6 +71,6 @@ public final class SessionLoader implements RecordStore.Listener {
         Session session = slot == null ? null : slot.session();
         if (session == null) stepsWithoutSession.add(key.text());
         else if (key.direction() == Records.INBOUND) session.receipts().load(key.packetId(), in);
-        else session.flights().load(key.packetId(), in);
+        else session.flights().load(key.packetId(), session.labelled(Flight.Key.decode(in)), in);
     }
 }
