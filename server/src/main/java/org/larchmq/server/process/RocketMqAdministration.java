@@ -203,7 +203,7 @@ final class RocketMqAdministration implements BrokerAdministration {
     @Override
     public Status status() {
         BrokerStatus status = attempt(node::status);
-        File disk = node.settings().dataDirectory().toFile();
+        File disk = node.settings().dataDirectory().resolve("commitlog").toFile();
         return new Status(
                 status.version(),
                 node.started().toEpochMilli(),

@@ -183,7 +183,7 @@ public final class Catalog implements AutoCloseable {
     private boolean hasRoomFor(CatalogUpdate update) {
         long bytes = file.currentBytes();
         for (byte[] data : update.puts().values()) bytes += data.length;
-        return disk.usableBytes() > 2 * bytes;
+        return disk.usableBytesIn(directory) > 2 * bytes;
     }
 
     private void deleteOthers() {

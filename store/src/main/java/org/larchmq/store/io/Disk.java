@@ -35,10 +35,20 @@ public interface Disk {
      */
     void syncDirectory(String directory);
 
-    /** The number of bytes that this process can still use on the file system. */
+    /** The number of bytes that this process can still use for the commit log. */
     long usableBytes();
 
-    /** The size of the file system in bytes. */
+    /** The same for another top-level directory, which may be on a file system of its own. */
+    default long usableBytesIn(String directory) {
+        return usableBytes();
+    }
+
+    /** The free space below which a file system of this size counts as full. */
+    static long defaultReservedBytes(long totalBytes) {
+        return Math.min(512L << 20, totalBytes / 20);
+    }
+
+    /** The size of the commit log's file system in bytes. */
     long totalBytes();
 
     /** Takes an exclusive lock that ends with the process; throws ALREADY_LOCKED naming the holder where known. */

@@ -1,13 +1,11 @@
 package org.larchmq.store.io;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
@@ -19,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +31,14 @@ public final class NioDisk implements Disk {
     private static final long LOCK_RETRY_NANOS = 30_000_000;
     private static final char NOT_DECODED = '\uFFFD';
     private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
+    /** File systems create these at the top of a volume, and any directory may be a mount point. */
+    private static final Set<String> FILE_SYSTEM_ENTRIES =
+            Set.of("lost+found", ".snapshot", ".snapshots", ".zfs", "System Volume Information", "$RECYCLE.BIN");
 
     private final Path root;
     private final boolean readOnly;
     private final DescriptorReserve reserve;
-    private final Optional<FileStore> fileStore;
+    private final Volumes volumes;
 
     /**
      * Opens a data directory, and creates it when it is missing.
@@ -59,7 +59,7 @@ public final class NioDisk implements Disk {
         this.readOnly = readOnly;
         this.reserve = new DescriptorReserve(root);
         createDirectories("");
-        this.fileStore = fileStoreOf(root);
+        this.volumes = new Volumes(root, Volume::of);
     }
 
     /** Refuses a name that the locale cannot express: Java would create a directory of another name. */
@@ -69,19 +69,6 @@ public final class NioDisk implements Disk {
         if (absolute.toString().indexOf(NOT_DECODED) < 0 && workingDirectory.indexOf(NOT_DECODED) < 0) return absolute;
         String detail = "its name has characters that the locale of this process cannot express";
         throw new StoreException(StoreError.BAD_PATH, absolute.toString(), StoreException.NO_OFFSET, detail, null);
-    }
-
-    /** Finds the file system once, since that needs an open file; in a chroot without /proc there is none. */
-    private static Optional<FileStore> fileStoreOf(Path root) {
-        try {
-            return Optional.of(Files.getFileStore(root));
-        } catch (IOException e) {
-            log().info(
-                            "The file system of {} is not found among the mounted ones ({}); its size is asked for by path",
-                            root,
-                            e.getMessage());
-            return Optional.empty();
-        }
     }
 
     @Override
@@ -112,6 +99,7 @@ public final class NioDisk implements Disk {
         if (!Files.isDirectory(path)) return List.of();
         try (Stream<Path> children = reserve.open(() -> Files.list(path))) {
             return children.map(child -> child.getFileName().toString())
+                    .filter(name -> !FILE_SYSTEM_ENTRIES.contains(name))
                     .sorted()
                     .toList();
         } catch (IOException e) {
@@ -164,26 +152,17 @@ public final class NioDisk implements Disk {
 
     @Override
     public long usableBytes() {
-        return bytesOf(FileStore::getUsableSpace, File::getUsableSpace);
+        return volumes.usableBytes();
     }
 
     @Override
     public long totalBytes() {
-        return bytesOf(FileStore::getTotalSpace, File::getTotalSpace);
+        return volumes.totalBytes();
     }
 
-    private long bytesOf(BytesOfStore ofStore, ToLongFunction<File> ofPath) {
-        if (fileStore.isEmpty()) return ofPath.applyAsLong(root.toFile());
-        try {
-            return ofStore.get(fileStore.get());
-        } catch (IOException e) {
-            throw NioFailures.of(e, root.toString(), StoreException.NO_OFFSET);
-        }
-    }
-
-    @FunctionalInterface
-    private interface BytesOfStore {
-        long get(FileStore store) throws IOException;
+    @Override
+    public long usableBytesIn(String directory) {
+        return volumes.of(directory).usableBytes();
     }
 
     @Override

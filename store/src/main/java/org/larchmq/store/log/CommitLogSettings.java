@@ -68,7 +68,7 @@ public record CommitLogSettings(
     public static CommitLogSettings withSegmentSize(long segmentSizeBytes, long fileSystemBytes) {
         int maxEntryBytes = (int) Math.min(DEFAULT_MAX_ENTRY_BYTES, segmentSizeBytes / 4);
         long allocateAhead = Math.min(16L << 20, Math.max(512, segmentSizeBytes / 4));
-        long reserved = Math.min(512L << 20, fileSystemBytes / 20);
+        long reserved = Disk.defaultReservedBytes(fileSystemBytes);
         return new CommitLogSettings(
                 segmentSizeBytes,
                 (int) Math.min(DEFAULT_TAIL_MEMORY_BYTES, Math.max(1 << 20, segmentSizeBytes)),
