@@ -365,6 +365,15 @@ public class LarchConnectionFactory
         set(Option.HEARTBEAT, Integer.toString(millis));
     }
 
+    public String getAddressMap() {
+        return options().text(Option.ADDRESS_MAP);
+    }
+
+    /** Replaces advertised addresses that this client cannot reach: {@code HOST:PORT=HOST:PORT}, separated by commas. */
+    public void setAddressMap(String pairs) {
+        set(Option.ADDRESS_MAP, pairs);
+    }
+
     public boolean isRequireScram() {
         return options().requireScram();
     }

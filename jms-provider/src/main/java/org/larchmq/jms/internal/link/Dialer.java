@@ -10,6 +10,7 @@ import org.larchmq.jms.internal.net.LoginCache;
 import org.larchmq.jms.internal.net.TokenLogin;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.net.TransportEvents;
+import org.larchmq.jms.internal.options.AddressMap;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.options.Option;
@@ -107,8 +108,10 @@ public final class Dialer {
                 options.requestTimeoutMillis(),
                 options.sendTimeoutMillis(),
                 options.isSet(Option.HEARTBEAT) ? options.heartbeatMillis() : Transport.Limits.AS_THE_BROKER_SAYS);
+        LarchUri.Address target =
+                AddressMap.parse(options.text(Option.ADDRESS_MAP)).apply(broker);
         Transport.Broker address =
-                new Transport.Broker(broker.host(), broker.port(), tls, options.requireScram(), logins.salted());
+                new Transport.Broker(target.host(), target.port(), tls, options.requireScram(), logins.salted());
         Transport made = Transport.connect(address, hello, limits, events, dialing, clock);
         try {
             // a broker without security ignores a token

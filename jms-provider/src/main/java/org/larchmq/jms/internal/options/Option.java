@@ -58,6 +58,8 @@ public enum Option {
      * of them; 1 confirms each before the next is handed over.
      */
     AUTO_ACK_WINDOW("autoAckWindow", Kind.NUMBER, "1000", 1, 1_000_000),
+    /** Addresses to connect to instead of those that the brokers advertise; see {@link AddressMap}. */
+    ADDRESS_MAP("addressMap", Kind.TEXT, "", 0, 64 * 1024),
     /** Time for connecting and logging in. */
     CONNECT_TIMEOUT("connectTimeout", Kind.MILLIS, "10s", 1, 3_600_000),
     /** Time for the broker to answer a request. */
@@ -203,6 +205,7 @@ public enum Option {
 
     /** @throws IllegalArgumentException naming option, value and what is allowed */
     Object parse(String text) {
+        if (this == ADDRESS_MAP) AddressMap.parse(checkLength(text));
         if (this == TOKEN_ENDPOINT) return TokenOptions.checkEndpoint(checkLength(text));
         try {
             return switch (kind) {
