@@ -5291,9 +5291,14 @@ components:
       additionalProperties: false
       required:
       - tlsAddress
+      - leaders
       properties:
         tlsAddress:
           type: string
+        leaders:
+          type: array
+          items:
+            $ref: '#/components/schemas/LeaderAddress'
         shard:
           type: string
         shards:
@@ -6298,6 +6303,17 @@ components:
           type: array
           items:
             type: string
+    LeaderAddress:
+      type: object
+      additionalProperties: false
+      required:
+      - advertised
+      - direct
+      properties:
+        advertised:
+          type: string
+        direct:
+          type: string
     LogFilePart:
       type: object
       additionalProperties: false

@@ -85,6 +85,11 @@ public final class Node {
         return Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "development");
     }
 
+    /** The bound port for native clients on other machines: the TLS port if TLS is on. Call it only after the start. */
+    public int clientPort() {
+        return settings.tls().isOn() ? broker.tlsPort() : broker.port();
+    }
+
     public int recoveredPercent() {
         return recoveredPercent;
     }

@@ -2,6 +2,7 @@ package org.larchmq.server.operation;
 
 import static org.larchmq.server.operation.Operation.*;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,14 +15,17 @@ import org.larchmq.broker.session.Views.ConnectionView;
 import org.larchmq.broker.session.Views.ConsumerView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SubscriptionView;
+import org.larchmq.broker.sharding.BrokerEndpoints;
 import org.larchmq.routing.Routes;
 import org.larchmq.scram.ScramVerifier;
+import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Node;
 import org.larchmq.server.monitor.Words;
 import org.larchmq.server.security.Security;
+import org.larchmq.wire.BrokerAddress;
 
 /** Operations on connections, consumers and subscriptions. */
 public final class ClientOperations {
@@ -54,7 +58,13 @@ public final class ClientOperations {
             Parameter.text("verifier", "The SCRAM verifier of its password.", 256);
 
     /** @param tlsAddress where one of the leaders takes TLS clients; empty without TLS */
-    public record Admission(String tlsAddress) {}
+    public record Admission(String tlsAddress, List<LeaderAddress> leaders) {}
+
+    /**
+     * @param advertised where clients are redirected to
+     * @param direct the leader's host as the other brokers know it, and the port that it has bound
+     */
+    public record LeaderAddress(String advertised, String direct) {}
 
     /** A connection with its first hundred consumers. */
     public record ConnectionDetails(ConnectionView connection, List<ConsumerView> consumers) {}
@@ -123,7 +133,7 @@ public final class ClientOperations {
                 Operation.changing(
                                 "connection admit",
                                 "Give the owner of a data directory a messaging login on all leaders for an hour; used by send and receive.")
-                        .shards(ShardPlan.ANY_HOLDER)
+                        .shards(new ShardPlan(Scope.ANY_HOLDER, Admission.class, ClientOperations::admitOnAllShards))
                         .by(ConsoleRole.ADMIN)
                         .with(LOGIN, VERIFIER)
                         .answers(Admission.class, ClientOperations::admit));
@@ -186,12 +196,35 @@ public final class ClientOperations {
         }
         security.ownerLogins().admit(call.get(LOGIN), verifier);
         Inspection broker = node.inspection().orElseThrow();
-        return new Admission(Node.await(broker.shards()).stream()
+        List<BrokerEndpoints> leaders = Node.await(broker.shards()).stream()
                 .filter(status -> status.shard().name().equals(broker.shardName()))
                 .flatMap(status -> status.leader().stream())
-                .map(leader -> leader.broker().tlsAddress())
-                .findFirst()
-                .orElse(""));
+                .map(leader -> leader.broker())
+                .filter(leader -> !leader.clusterAddress().isEmpty())
+                .toList();
+        return new Admission(
+                leaders.stream().map(BrokerEndpoints::tlsAddress).findFirst().orElse(""),
+                leaders.stream()
+                        .map(leader -> addressOf(leader, node.clientPort()))
+                        .toList());
+    }
+
+    private static LeaderAddress addressOf(BrokerEndpoints leader, int boundPort) {
+        return new LeaderAddress(
+                leader.tlsAddress().isEmpty() ? leader.clientAddress() : leader.tlsAddress(),
+                new BrokerAddress(BrokerAddress.parse(leader.clusterAddress()).host(), boundPort).toString());
+    }
+
+    /** Leaders of release 0.4 report no addresses. */
+    private static Map<String, Object> admitOnAllShards(ShardCall shards) {
+        ShardAnswers answers = shards.askHolders();
+        Map<String, Object> merged = new LinkedHashMap<>(answers.any());
+        merged.put(
+                "leaders",
+                answers.results().values().stream()
+                        .flatMap(answer -> Json.objects(answer.getOrDefault("leaders", List.of())).stream())
+                        .toList());
+        return merged;
     }
 
     private static Outcome close(Call call) {
