@@ -18,6 +18,7 @@ final class DataOption {
     /** @throws CommandException when a file is where it should be, or where one above it should be */
     Path usable() {
         checkNoFile(directory);
+        DataOwner.requireForWriting(directory);
         // before the users file is opened, which rewrites it in a form that other releases may not read
         if (Files.isDirectory(directory)) DataDirectory.requireSupportedFormat(NioDisk.readOnly(directory));
         return directory;

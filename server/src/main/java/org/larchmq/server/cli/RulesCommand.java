@@ -70,7 +70,10 @@ abstract class RulesCommand implements Callable<Integer> {
         var configuration = settings.load();
         boolean hasMqtt = configuration.protocolPorts().stream()
                 .anyMatch(port -> port.setting().startsWith("mqtt."));
-        return new RulesInFile(configuration.security(directory), hasMqtt, () -> StoppedStore.acceptBackup(directory));
+        return new RulesInFile(configuration.security(directory), hasMqtt, () -> {
+            DataOwner.requireForWriting(directory);
+            StoppedStore.acceptBackup(directory);
+        });
     }
 
     abstract void run(RuleEditor editor) throws IOException;

@@ -44,6 +44,8 @@ final class SelfSignedCommand implements Callable<Integer> {
         out.println("Broker:  larchmq start --data DIR --set tls.certificate=" + made.certificate() + " --set tls.key="
                 + made.key());
         out.println("Clients: tls://" + names.get(0) + "?trust=" + made.certificate());
+        if ("root".equals(System.getProperty("user.name")))
+            out.println("Only root can read the key. For a broker that runs as another user: chown USER " + made.key());
         return ExitCodes.OK;
     }
 }

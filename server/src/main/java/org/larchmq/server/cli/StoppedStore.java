@@ -56,6 +56,7 @@ final class StoppedStore implements AutoCloseable {
             throw new CommandException(
                     ExitCodes.FAILED, directory + " is not the data directory of a broker: it has no commit log");
         }
+        if (!readOnly) DataOwner.requireForWriting(directory);
         Disk disk = readOnly ? NioDisk.readOnly(directory) : new NioDisk(directory);
         DataDirectory.requireSupportedFormat(disk); // entries of another format would look like corruption
         try {

@@ -55,6 +55,7 @@ final class UpgradeCommand implements Callable<Integer> {
             out.println(directory + " needs no conversion; this release opens it as it is.");
             return ExitCodes.OK;
         }
+        DataOwner.requireForWriting(directory);
         Optional<UpgradeReport> report;
         try (ReadProgress progress = ReadProgress.onStandardError(2 * StoppedStore.logBytes(directory))) {
             report = upgrade.run(acceptLoss, progress::read);

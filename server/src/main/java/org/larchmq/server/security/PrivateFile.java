@@ -17,9 +17,18 @@ import java.util.Set;
 
 /** Files that only their owner may read (mode 0600), replaced as a whole: a reader sees the old or the new text. */
 public final class PrivateFile {
-    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
+    /** The launcher sets this to the process's group if LARCHMQ_SHARED_GROUP names it. That group then counts as the owner. */
+    private static final Integer SHARED_GROUP = Integer.getInteger("larchmq.sharedGroup");
+
+    private static final Set<PosixFilePermission> OWNER_ONLY =
+            PosixFilePermissions.fromString(SHARED_GROUP == null ? "rw-------" : "rw-rw----");
 
     private PrivateFile() {}
+
+    /** Whether this process lets a group read and write the files that it creates. */
+    public static boolean isSharedWith(int groupId) {
+        return SHARED_GROUP != null && SHARED_GROUP == groupId;
+    }
 
     public static void write(Path file, String text) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
