@@ -53,6 +53,8 @@ if %major% GEQ 23 set "defaults=%defaults% --sun-misc-unsafe-memory-access=allow
 set "classes=%LARCHMQ_HOME%\lib\classes-%version%.jsa"
 set "archive="
 if exist "%classes%%kind%" set archive="-XX:SharedArchiveFile=%classes%%kind%"
+rem Windows cannot replace an archive that this JVM has mapped.
+if "%larchmq_command%"=="share-classes" set "archive="
 
 "%java%" %archive% "-Xlog:cds*=off" %defaults% %collector% %heap% %given% "-Dlarchmq.home=%LARCHMQ_HOME%" "-Dlarchmq.classes=%classes%" -cp "%larchmq_class_path%" org.larchmq.server.Main %*
 exit /b %ERRORLEVEL%

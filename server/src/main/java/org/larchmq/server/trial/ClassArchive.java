@@ -83,7 +83,7 @@ public final class ClassArchive {
 
     private static void delete(Path archive) {
         try {
-            Files.deleteIfExists(archive);
+            Sandbox.delete(archive);
         } catch (IOException e) {
             throw cannotWrite(archive, e);
         }
@@ -96,7 +96,8 @@ public final class ClassArchive {
         }
         Path incomplete = archive.resolveSibling(archive.getFileName() + ".incomplete");
         try {
-            Files.copy(recorded, incomplete, StandardCopyOption.REPLACE_EXISTING);
+            Sandbox.delete(incomplete);
+            Files.copy(recorded, incomplete);
             Files.move(incomplete, archive, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw cannotWrite(archive, e);
@@ -106,7 +107,7 @@ public final class ClassArchive {
     private static TrialException cannotWrite(Path archive, IOException cause) {
         return new TrialException(
                 archive + " cannot be written: " + cause.getMessage()
-                        + ". Remedy: run this command as the owner of the distribution",
+                        + ". Remedy: run this command as the owner of the distribution; on Windows, stop its brokers first",
                 cause);
     }
 }

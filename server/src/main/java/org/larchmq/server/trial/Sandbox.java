@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * this process with SIGINT or SIGTERM, ends every process and deletes the directory. Safe for any thread.
  */
 final class Sandbox implements AutoCloseable {
-    static final int PATIENCE_SECONDS = 30;
+    /** Long enough for an image build on a busy or emulated machine. */
+    static final int PATIENCE_SECONDS = 180;
     /** The data directory of {@link #startBroker(Map)}. */
     static final String DATA = "data";
 
@@ -118,6 +119,7 @@ final class Sandbox implements AutoCloseable {
         builder.environment()
                 .keySet()
                 .removeIf(key -> key.startsWith("LARCHMQ_SET_") || key.startsWith("LARCHMQ_INITIAL_"));
+        builder.environment().remove("NOTIFY_SOCKET");
         builder.environment().putAll(environment);
         ChildProcess child = ChildProcess.start(name, builder, errors);
         children.add(child);
@@ -134,12 +136,18 @@ final class Sandbox implements AutoCloseable {
         }
     }
 
+    /** Also deletes a read-only file, such as a class archive of Java 17, which Windows would refuse. */
+    static void delete(Path file) throws IOException {
+        if (WINDOWS && Files.exists(file)) Files.setAttribute(file, "dos:readonly", false);
+        Files.deleteIfExists(file);
+    }
+
     private synchronized void cleanUp() {
         if (cleanedUp) return;
         cleanedUp = true;
         for (ChildProcess child : children) child.close();
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) delete(file);
         } catch (IOException e) {
             System.err.println("The temporary directory " + directory + " could not be deleted: " + e.getMessage());
         }
