@@ -1,12 +1,23 @@
 # The distribution as an image. In a freshly unpacked archive, or in server/target/larchmq of a built checkout:
 #   docker build -f deploy/Dockerfile -t larchmq:0.5.0 .
-FROM eclipse-temurin:17-jre
+
+# Permissions change in a stage of its own, because a layer stores each changed file again.
+FROM eclipse-temurin:25-jre AS distribution
 COPY . /opt/larchmq
 COPY deploy/container.yaml /opt/larchmq/conf/larchmq.yaml
+RUN rm -f /opt/larchmq/lib/classes-*.jsa* && chmod -R u=rwX,go=rX /opt/larchmq && chmod 755 /opt/larchmq/bin/larchmq
+
+FROM eclipse-temurin:25-jre
+# The primary group is 0, like that of the users that OpenShift assigns. Mode 1777 lets any uid create its data directory.
+RUN groupadd --gid 10001 larchmq \
+    && useradd --uid 10001 --gid 0 --groups larchmq --no-log-init --home-dir /tmp --no-create-home larchmq \
+    && install -d -o 10001 -g 0 -m 1777 /var/lib/larchmq
+COPY --from=distribution /opt/larchmq /opt/larchmq
 ENV PATH="/opt/larchmq/bin:$PATH"
-# Mode 1777 lets any uid create its data directory.
-RUN larchmq share-classes --cluster && chmod -R a+rX /opt/larchmq && install -d -o 10001 -g 10001 -m 1777 /var/lib/larchmq
-USER 10001:10001
+# A slow or emulated machine may be unable to keep a cluster's leader. Only the first failover needs the cluster's classes.
+RUN larchmq share-classes --cluster || larchmq share-classes
+ENV LARCHMQ_SHARED_GROUP=0
+USER 10001
 VOLUME /var/lib/larchmq
 EXPOSE 1883 5671 5672 5680 5681 5683 8081 8082 8883 9876 9877 61612 61613
 ENTRYPOINT ["larchmq"]
