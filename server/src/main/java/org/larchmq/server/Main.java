@@ -7,6 +7,7 @@ import org.larchmq.server.cli.ExitCodes;
 import org.larchmq.server.cli.LarchCommand;
 import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.output.LogAppender;
+import org.larchmq.server.output.SystemdJournal;
 import org.larchmq.server.process.MissingJar;
 
 /** The program behind {@code bin/larchmq}. */
@@ -39,7 +40,7 @@ public final class Main {
     private static int report(Error failure) {
         Optional<String> missing = MissingJar.explain(failure);
         String remedy = failure instanceof OutOfMemoryError ? ". Remedy: " + InputLimits.RAISE_HEAP : "";
-        System.err.println("larchmq: " + missing.orElse("unexpected " + failure + remedy));
+        System.err.println(SystemdJournal.markAsError("larchmq: " + missing.orElse("unexpected " + failure + remedy)));
         try {
             LogAppender.closeLog();
         } catch (LinkageError e) {

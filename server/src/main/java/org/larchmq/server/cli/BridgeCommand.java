@@ -18,6 +18,7 @@ import org.larchmq.server.bridge.Brokers;
 import org.larchmq.server.bridge.RouteStatus;
 import org.larchmq.server.http.ProbeServer;
 import org.larchmq.server.output.LogAppender;
+import org.larchmq.server.process.Sighup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -78,6 +79,7 @@ final class BridgeCommand implements Callable<Integer> {
                 bridge) {
             if (server != null) progress.println("Health checks and metrics are on port " + server.port());
             brokers.objects().install();
+            Sighup.handle(() -> progress.println("Ignoring SIGHUP: restart the bridge to apply a changed file"));
             Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "larchmq-bridge-stop"));
             bridge.start();
             showProgress(bridge, progress);

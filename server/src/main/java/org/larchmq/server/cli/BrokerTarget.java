@@ -37,6 +37,11 @@ final class BrokerTarget {
         return isServed ? Optional.empty() : Optional.of(directory);
     }
 
+    /** Empty for a context, whose console is at its own URL. */
+    Optional<String> consoleUrl() throws IOException {
+        return directory == null ? Optional.empty() : Optional.of(in(directory).consoleUrl());
+    }
+
     /** Returns a client that has logged in. */
     AdminClient client() throws IOException {
         if (directory == null) return Contexts.load().client(context);

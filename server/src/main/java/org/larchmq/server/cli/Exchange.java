@@ -157,12 +157,14 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
     }
 
     /** The ticket stands after the #, which browsers send to no server and no proxy logs. */
-    int openConsole() throws IOException {
-        String address = client.url() + "/#/login?ticket="
+    int openConsole(Optional<String> localUrl) throws IOException {
+        String address = localUrl.orElse(client.url()) + "/#/login?ticket="
                 + client.call("console", Map.of()).get("token");
         if (output.isForPeople()) command.getOut().println(address);
         else output.print(command.getOut(), Json.of("url", address));
         command.getErr().println("This address logs you in once, within 60 seconds.");
+        if (localUrl.isPresent())
+            command.getErr().println("If the admin port is published at another address, use that before the #.");
         boolean isMac = System.getProperty("os.name").startsWith("Mac");
         boolean hasScreen = isMac || System.getenv("DISPLAY") != null || System.getenv("WAYLAND_DISPLAY") != null;
         if (System.console() == null || !hasScreen) return ExitCodes.OK;

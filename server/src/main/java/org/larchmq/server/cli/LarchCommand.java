@@ -10,6 +10,7 @@ import java.util.Stack;
 import org.larchmq.broker.settings.EditDistance;
 import org.larchmq.server.config.ConfigException;
 import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.output.SystemdJournal;
 import org.larchmq.server.process.MissingJar;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -84,8 +85,8 @@ public final class LarchCommand implements Runnable {
                             .getUnmatched()
                             .get(0) + "'";
         }
-        err.println("larchmq: "
-                + unknown.map(name -> "unknown option '" + name + "'").orElse(mistake));
+        err.println(SystemdJournal.markAsError("larchmq: "
+                + unknown.map(name -> "unknown option '" + name + "'").orElse(mistake)));
         Optional<String> meant = unknown.isPresent()
                 ? nearest(unknown.get(), command.getCommandSpec().optionsMap().keySet())
                 : nearestCommand(e).map(name -> command.getCommandSpec().qualifiedName() + " " + name);
@@ -132,7 +133,8 @@ public final class LarchCommand implements Runnable {
         PrintWriter err = command.getErr();
         boolean expected = e.getMessage() != null && !isMistakeOfOurs(e);
         String said = expected ? e.getMessage() : "unexpected " + e + "; --debug shows the stack trace";
-        err.println("larchmq: " + MissingJar.explain(e).orElse(said));
+        err.println(
+                SystemdJournal.markAsError("larchmq: " + MissingJar.explain(e).orElse(said)));
         if (debug) e.printStackTrace(err);
         if (e instanceof CommandException known) return known.exitCode();
         if (e instanceof AdminException refused) return ExitCodes.of(refused.error());

@@ -177,7 +177,7 @@ final class OperationCommand implements Callable<Integer> {
         return switch (operation.name()) {
             case "check" -> exchange.check(arguments);
             case "move show" -> new ShardChangeRunner(exchange).showMove();
-            case "console" -> exchange.openConsole();
+            case "console" -> exchange.openConsole(target.consoleUrl());
             case "message find", "message trace" -> SearchResults.show(exchange, operation.name(), arguments);
             case "message scan" -> SearchResults.scan(exchange, arguments);
             case "message body" -> exchange.download(arguments, System.out);

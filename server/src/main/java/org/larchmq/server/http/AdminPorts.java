@@ -50,6 +50,12 @@ public record AdminPorts(ServerSocketChannel main, boolean tls, ServerSocketChan
         return url("http", local);
     }
 
+    /** Prefers the main port, which a container publishes. A certificate is rarely valid for the loopback address. */
+    public String consoleUrl() {
+        boolean servesLoopback = !tls && main.socket().getInetAddress().isAnyLocalAddress();
+        return servesLoopback ? "http://127.0.0.1:" + main.socket().getLocalPort() : localUrl();
+    }
+
     private static String url(String scheme, ServerSocketChannel channel) {
         InetAddress address = channel.socket().getInetAddress();
         String host = address.isAnyLocalAddress() ? "0.0.0.0" : address.getHostAddress();

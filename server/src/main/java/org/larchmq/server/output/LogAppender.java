@@ -28,7 +28,7 @@ public final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
     }
 
     private static byte[] format(ILoggingEvent event) {
-        return IS_JSON ? LogLine.json(event) : LogLine.of(event);
+        return SystemdJournal.entry(event.getLevel(), IS_JSON ? LogLine.json(event) : LogLine.of(event));
     }
 
     /** Waits a moment for what has been logged to be written. */

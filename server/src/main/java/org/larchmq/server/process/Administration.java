@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -15,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.larchmq.broker.BrokerStartException;
+import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.mqtt.MqttProtocol;
@@ -26,7 +28,10 @@ import org.larchmq.server.jmx.BrokerBean;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.History;
 import org.larchmq.server.monitor.Node;
+import org.larchmq.server.operation.Gateway;
 import org.larchmq.server.operation.LeaderCalls;
+import org.larchmq.server.operation.Operations;
+import org.larchmq.server.operation.Outcome;
 import org.larchmq.server.operation.Services;
 import org.larchmq.tls.Tls;
 import org.slf4j.Logger;
@@ -89,6 +94,10 @@ public final class Administration implements AutoCloseable {
         return ports == null ? "" : ports.localUrl();
     }
 
+    String consoleUrl() {
+        return ports == null ? "" : ports.consoleUrl();
+    }
+
     /** Where everybody else connects; empty when admin.port is off. */
     public String url() {
         return ports == null ? "" : ports.url();
@@ -149,6 +158,17 @@ public final class Administration implements AutoCloseable {
         } catch (Exception | LinkageError e) {
             if (closed.getCount() > 0) reportEnd(e);
             close();
+        }
+    }
+
+    /** Does what {@code larchmq reload} does, and logs the result. A failure leaves the broker running. */
+    void reloadOnSignal() {
+        try {
+            Caller caller = new Caller(Caller.OWNER, "", "signal", false);
+            Object outcome = new Gateway(services()).call(Operations.named("reload"), caller, "", Map.of());
+            LOG.info("SIGHUP: {}", outcome instanceof Outcome done ? done.summary() : outcome);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("LMQ330 SIGHUP did not reload the configuration: {}", e.getMessage());
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.BrokerStartException;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * A broker that has a Java process to itself, from start to stop. SIGTERM and SIGINT stop it in order, and the process
  * then exits with 0; when the broker stops itself (a failed flush, a broken invariant), or an orderly stop could not keep
  * what it promises, it exits with {@link #BROKER_FAILED}. An orderly stop takes as long as it takes, and the log says how
- * far it has got; the end after a failure is bounded. Nobody here waits for who reads the output.
+ * far it has got; the end after a failure is bounded. Nobody here waits for who reads the output. SIGHUP reloads
+ * the configuration, once the broker is ready.
  */
 public final class BrokerProcess {
     /** Exit code after the broker stopped itself, or could not keep what an orderly stop promises. */
@@ -51,6 +53,7 @@ public final class BrokerProcess {
     private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
     private final CountDownLatch finished = new CountDownLatch(1);
     private final AtomicInteger exitCode = new AtomicInteger();
+    private final AtomicBoolean reloadAsked = new AtomicBoolean();
     private volatile boolean started;
 
     /** Starts the broker of the process. */
@@ -100,6 +103,7 @@ public final class BrokerProcess {
     public int run() throws BrokerStartException {
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, failure) -> LOG.error("LMQ306 Thread {} has died: {}", thread.getName(), failure, failure));
+        Sighup.handle(() -> reloadAsked.set(true));
         Thread onSignal = new Thread(this::stopOnSignal, "larchmq-stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         Broker broker;
@@ -135,7 +139,8 @@ public final class BrokerProcess {
 
     private RunningBroker here(int port) {
         return RunningBroker.here(settings.plainHost(), port, administration.secret())
-                .administeredAt(administration.localUrl());
+                .administeredAt(administration.localUrl())
+                .withConsoleAt(administration.consoleUrl());
     }
 
     private void serve(Broker broker) {
@@ -145,6 +150,7 @@ public final class BrokerProcess {
             CompletableFuture<?> end = CompletableFuture.anyOf(stopAsked, broker.removed(), broker.failure());
             awaitOwnElection(broker, end);
             say("LarchMQ ready on " + here.address());
+            Systemd.notifyReady("Ready on " + here.address());
             awaitEnd(end, here);
             String removed = broker.removed().getNow("");
             if (removed.isEmpty()) LOG.info("Stopping");
@@ -191,6 +197,7 @@ public final class BrokerProcess {
         end.whenComplete((result, failure) -> ended.countDown());
         while (!ended.await(STOP_REQUEST_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
             if (StopRequest.take(settings.dataDirectory(), here)) return;
+            if (reloadAsked.getAndSet(false)) administration.reloadOnSignal();
         }
         end.get();
     }

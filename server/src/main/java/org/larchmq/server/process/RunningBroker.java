@@ -21,6 +21,7 @@ import org.larchmq.server.security.PrivateFile;
  * @param ready    whether clients are served; before, it recovers its data
  * @param adminUrl where commands on this machine ask it; empty when admin.port is off
  * @param secret   password of {@link org.larchmq.server.security.LocalSecret#USER}
+ * @param consoleUrl where a browser on this machine, or on the host of its container, finds the console
  */
 public record RunningBroker(
         long pid,
@@ -30,7 +31,8 @@ public record RunningBroker(
         Instant started,
         boolean ready,
         String adminUrl,
-        String secret) {
+        String secret,
+        String consoleUrl) {
     private static final String FILE = "broker.properties";
 
     public RunningBroker {
@@ -42,6 +44,18 @@ public record RunningBroker(
         Objects.requireNonNull(secret, "secret");
     }
 
+    public RunningBroker(
+            long pid,
+            String identity,
+            String host,
+            int port,
+            Instant started,
+            boolean ready,
+            String adminUrl,
+            String secret) {
+        this(pid, identity, host, port, started, ready, adminUrl, secret, adminUrl);
+    }
+
     /** This process. */
     public static RunningBroker here(String host, int port, String secret) {
         long pid = ProcessHandle.current().pid();
@@ -50,11 +64,15 @@ public record RunningBroker(
 
     /** The same while it recovers its data. */
     public RunningBroker starting() {
-        return new RunningBroker(pid, identity, host, port, started, false, adminUrl, secret);
+        return new RunningBroker(pid, identity, host, port, started, false, adminUrl, secret, consoleUrl);
     }
 
     public RunningBroker administeredAt(String url) {
         return new RunningBroker(pid, identity, host, port, started, ready, url, secret);
+    }
+
+    RunningBroker withConsoleAt(String url) {
+        return new RunningBroker(pid, identity, host, port, started, ready, adminUrl, secret, url);
     }
 
     /** Where clients connect, as a URL. */
@@ -97,7 +115,8 @@ public record RunningBroker(
                     Instant.parse(properties.getProperty("started", "")),
                     Boolean.parseBoolean(properties.getProperty("ready", "true")),
                     properties.getProperty("admin", ""),
-                    properties.getProperty("secret", "")));
+                    properties.getProperty("secret", ""),
+                    properties.getProperty("console", properties.getProperty("admin", ""))));
         } catch (IllegalArgumentException | java.time.DateTimeException e) {
             throw new IOException(file + " is corrupt. Remedy: delete it when no broker uses the directory", e);
         }
@@ -115,6 +134,7 @@ public record RunningBroker(
                 "started=" + started,
                 "ready=" + ready,
                 "admin=" + adminUrl,
+                "console=" + consoleUrl,
                 "secret=" + secret,
                 "directory=" + identityOf(dataDirectory),
                 "");
