@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher with a script in place of java, which prints one argument per line. */
@@ -86,12 +87,59 @@ class LauncherOptionsTest {
         assertThat(launch(overwritten, "status", Map.of(), 1)).contains("more than one release", "Remedy");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0::/, memory.max",
+        "0::/system.slice/larchmq.service, system.slice/memory.max",
+        "4:memory:/docker/1a, memory/memory.limit_in_bytes"
+    })
+    void theLimitOfACgroupIsDivided(String membership, String limitFile) throws Exception {
+        Path home = install("limited");
+        write(home, "proc/self/cgroup", membership + "\n");
+        for (String none : List.of("max", "9223372036854771712")) {
+            write(home, "sys/fs/cgroup/" + limitFile, none + "\n");
+            assertThat(launch(home, "start", Map.of(), 0))
+                    .contains("MaxRAMPercentage=25")
+                    .doesNotContain("-Xmx");
+        }
+
+        write(home, "sys/fs/cgroup/" + limitFile, (512 << 20) + "\n");
+        String broker = launch(home, "start", Map.of(), 0);
+        assertThat(broker.lines()).contains("-Xmx172m", "-XX:MaxDirectMemorySize=96m", "-Dlarchmq.memoryLimitMib=512");
+        assertThat(launch(home, "overview", Map.of(), 0)).doesNotContain("-Xmx");
+        write(home, "proc/1/cmdline", broker);
+        write(home, "proc/1/cgroup", membership + "\n");
+        assertThat(launch(home, "overview", Map.of(), 0).lines()).contains("-Xmx48m");
+    }
+
+    @Test
+    void sizesOfTheUserReplaceTheBudget() throws Exception {
+        assertThat(options("start", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=1g -XX:MaxDirectMemorySize=99m"))
+                .contains("-Xmx480m")
+                .doesNotContain("MaxDirectMemorySize");
+        for (String heap : List.of("-Xmx700m", "-Xms700m", "-XX:MaxRAMPercentage=60")) {
+            assertThat(options("start", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=1g " + heap))
+                    .contains("memoryLimitMib=1024")
+                    .doesNotContain("-Xmx", "automaticHeap");
+        }
+    }
+
+    private static void write(Path home, String name, String text) throws IOException {
+        Files.createDirectories(home.resolve(name).getParent());
+        Files.writeString(home.resolve(name), text);
+    }
+
     private Path install(String name) throws IOException {
         Path home = root.resolve(name);
         Files.createDirectories(home.resolve("bin"));
         Files.createDirectories(home.resolve("lib"));
         Files.copy(Path.of("src/main/dist/bin/larchmq"), home.resolve("bin/larchmq"), REPLACE_EXISTING);
         Files.writeString(home.resolve(SERVER_JAR), "");
+        // relative paths, so that the limits of the machine do not count
+        write(
+                home,
+                "share/memory.sh",
+                Files.readString(Path.of("src/main/dist/share/memory.sh")).replaceAll("/(proc|sys)/", "$1/"));
         Path java = Files.writeString(home.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
         return home;
