@@ -8,6 +8,8 @@ tests:
       - {series: 'larchmq_check_status{check="lag"}', values: 0x10 1x30}
       - {series: larchmq_disk_free_bytes, values: 1000x10 1000-20x30}
       - {series: larchmq_disk_reserved_bytes, values: 100x40}
+      - {series: larchmq_heap_live_bytes, values: 20x10 55x30}
+      - {series: larchmq_heap_limit_bytes, values: 70x40}
       - {series: 'larchmq_requests_refused_total{reason="disk-full"}', values: 0x10 0+5x30}
       - {series: larchmq_replicas_missing, values: 0x10 1x30}
       - {series: larchmq_serving, values: 1x40}
@@ -23,6 +25,7 @@ tests:
           - {labels: '{alertname="LarchMQCheckCritical"}', value: 1}
           - {labels: '{alertname="LarchMQCheckWarning"}', value: 1}
           - {labels: '{alertname="LarchMQDiskFillsUp"}', value: 1}
+          - {labels: '{alertname="LarchMQHeapFillsUp"}', value: 1}
           - {labels: '{alertname="LarchMQRequestsRefused"}', value: 1}
           - {labels: '{alertname="LarchMQReplicaMissing"}', value: 1}
           - {labels: '{alertname="LarchMQShardUnreachable"}', value: 1}

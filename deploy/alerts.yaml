@@ -27,6 +27,11 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "This broker's disk will be full within 4 hours. 'larchmq status' shows who keeps the log."}
+      - alert: LarchMQHeapFillsUp
+        expr: larchmq_heap_live_bytes > 0.75 * larchmq_heap_limit_bytes
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "This broker will soon refuse new destinations, and then sends. Delete unused objects, or add memory."}
       - alert: LarchMQRequestsRefused
         expr: rate(larchmq_requests_refused_total[5m]) > 0
         for: 10m

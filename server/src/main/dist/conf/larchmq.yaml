@@ -35,7 +35,8 @@ network:
   ## Linux only.
   # gatherDeliveries: true
 
-  ## Maximum concurrent connections; further ones are refused with an error.
+  ## Maximum concurrent connections; further ones are refused with an error. The default is at most
+  ## one per 64 KiB of heap.
   # maxConnections: 12000
 
   ## Time a new connection has to authenticate before it is closed.
@@ -118,13 +119,15 @@ mqtt:
   # maxQueued: 10000
 
   ## Most MQTT sessions that outlive their connections; a client that asks for another one is
-  ## refused.
+  ## refused. The default is at most one per 8 KiB of heap.
   # maxSessions: 100000
 
-  ## Most retained MQTT messages; a publication that would add another one is refused.
+  ## Most retained MQTT messages; a publication that would add another one is refused. The default is
+  ## at most one per 4 KiB of heap.
   # maxRetained: 100000
 
-  ## Total size of the retained MQTT messages, which are also kept in the heap.
+  ## Total size of the retained MQTT messages, which are also kept in the heap. The default is at
+  ## most 1/8 of the heap.
   # maxRetainedSize: 64MiB
 
   ## How long MQTT clients have to return after a restart or failover, before their wills are
@@ -223,7 +226,8 @@ store:
   ## based on the size of the file system.
   # segmentSize: auto
 
-  ## Size of the log tail cache in direct (off-heap) memory, which serves consumers that keep up.
+  ## Size of the log tail cache in direct (off-heap) memory, which serves consumers that keep up. The
+  ## default is at most 1/14 of the heap.
   # tailMemory: 32MiB
 
   ## Free disk space below which sends are refused. Consumers continue, and sending resumes
@@ -270,7 +274,13 @@ limits:
   ## messages spill to the log. auto: a quarter of the Java heap, at least 16MiB.
   # memoryBudget: auto
 
-  ## Maximum number of queues and topics.
+  ## Share of the heap, after garbage collection, at which sends are refused. New destinations and
+  ## durable subscriptions are refused 10 points below it, and the memory check warns 20 points below
+  ## it.
+  # maxHeapPercent: 70
+
+  ## Maximum number of queues, topics and wildcard patterns together, and of durable subscriptions.
+  ## The default is at most one per 8 KiB of heap.
   # maxDestinations: 100000
 
   ## Maximum open consumers per connection.
@@ -297,7 +307,7 @@ expiry:
 schedule:
   ## Maximum number of scheduled (delayed) messages; further ones are refused with an error. Each
   ## uses 13 bytes of memory. An extra 10% is reserved for destinations that use less than 0.1% of
-  ## the limit.
+  ## the limit. The default is at most one per 256 bytes of heap.
   # max: 10000000
 
 transactional:
@@ -317,7 +327,8 @@ transactional:
   # undecided: deadLetter
 
   ## Maximum number of pending transactional messages; further ones are refused with an error. An
-  ## extra 10% is reserved for destinations that use less than 0.1% of the limit.
+  ## extra 10% is reserved for destinations that use less than 0.1% of the limit. The default is at
+  ## most one per 2 KiB of heap.
   # max: 1000000
 
 cluster:

@@ -43,8 +43,9 @@ class ProtocolBoundaryTest {
                         "Door",
                         "MqttSubscriptions",
                         "MqttSubscriptionView",
-                        // released names of a setting and of JSON fields
+                        // released names of settings and of JSON fields
                         "BacklogLimits",
+                        "HeapDefault",
                         "DestinationSettings",
                         "Views");
     }

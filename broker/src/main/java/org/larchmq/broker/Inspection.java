@@ -10,6 +10,7 @@ import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.broker.sharding.ShardStatus;
@@ -42,7 +43,8 @@ public final class Inspection {
             Map<ErrorCode, Long> refusals,
             long scrubbedBytes,
             long damagedPlaces,
-            Map<String, Integer> connectionsByProtocol) {}
+            Map<String, Integer> connectionsByProtocol,
+            HeapLimit heap) {}
 
     /**
      * @param serving gives null while another broker serves the clients
@@ -77,7 +79,8 @@ public final class Inspection {
                 endpoint.tallies().refusals(),
                 runtime == null ? 0 : runtime.scrub().readBytes(),
                 runtime == null ? 0 : runtime.scrub().damagedPlaces(),
-                endpoint.connectionsByProtocol());
+                endpoint.connectionsByProtocol(),
+                endpoint.heap());
     }
 
     /** Calls the leader of this broker's cluster; see {@link org.larchmq.cluster.link.Relay#call}. */

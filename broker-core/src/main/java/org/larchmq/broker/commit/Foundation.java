@@ -2,6 +2,7 @@ package org.larchmq.broker.commit;
 
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.log.CommitLog;
@@ -13,4 +14,15 @@ import org.larchmq.store.log.CommitLog;
  * @param cycle commits what is appended, and has answers wait for it
  */
 public record Foundation(
-        ShardState state, Journal journal, CommitLog log, CommitCycle cycle, ShardLoop loop, Clock clock) {}
+        ShardState state,
+        Journal journal,
+        CommitLog log,
+        CommitCycle cycle,
+        ShardLoop loop,
+        Clock clock,
+        HeapLimit heap) {
+    public Foundation(
+            ShardState state, Journal journal, CommitLog log, CommitCycle cycle, ShardLoop loop, Clock clock) {
+        this(state, journal, log, cycle, loop, clock, HeapLimit.NONE);
+    }
+}

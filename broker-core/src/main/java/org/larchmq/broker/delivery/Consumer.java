@@ -405,7 +405,11 @@ public final class Consumer implements Taker {
 
     /** Whether it holds as many messages as it may. */
     boolean isFull() {
-        return held.size() >= maxHeld;
+        return held.size() >= maxHeld();
+    }
+
+    private int maxHeld() {
+        return feed == null ? maxHeld : feed.throttle().apply(maxHeld);
     }
 
     /** Whether it was given something since a recall found nothing unseen, and is not left alone. */
@@ -429,7 +433,7 @@ public final class Consumer implements Taker {
     /** How many messages it could be given, as far as their number goes. */
     @Override
     public int mayTake() {
-        return (int) Math.max(0, Math.min(creditMessages, maxHeld - held.size()));
+        return (int) Math.max(0, Math.min(creditMessages, maxHeld() - held.size()));
     }
 
     public boolean canTake() {
@@ -437,7 +441,7 @@ public final class Consumer implements Taker {
                 && !recalled
                 && creditMessages > 0
                 && creditBytes > 0
-                && held.size() < maxHeld
+                && held.size() < maxHeld()
                 && link.isWritable()
                 && (feed == null || (!feed.handOver().halt().isOn() && feed.serves(this)));
     }

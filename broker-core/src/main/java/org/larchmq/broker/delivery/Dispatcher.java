@@ -78,6 +78,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final DeferredFeeds deferred = new DeferredFeeds();
     private boolean wereDeferredSkipped;
     private final Map<Subscription, Feed> feeds = new IdentityHashMap<>();
+    private final HeapThrottle throttle = new HeapThrottle(feeds.values());
     private ToIntFunction<Subscription> positionReaders = subscription -> 0;
     /** Those about which the state has noted something since the last turn. */
     private final ArrayDeque<Feed> withNews = new ArrayDeque<>();
@@ -531,6 +532,10 @@ public final class Dispatcher implements DeliveryTurn {
 
     public QueueModes queueModes() {
         return queueModes;
+    }
+
+    public HeapThrottle throttle() {
+        return throttle;
     }
 
     public Pauses pauses() {

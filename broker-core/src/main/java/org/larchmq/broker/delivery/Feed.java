@@ -348,6 +348,10 @@ public final class Feed {
         dispatcher.ready(this);
     }
 
+    HeapThrottle throttle() {
+        return dispatcher.throttle();
+    }
+
     /** An application waits for a message of this consumer and has none. */
     public void ask(Consumer consumer) {
         if (consumer.isClosed()) return;

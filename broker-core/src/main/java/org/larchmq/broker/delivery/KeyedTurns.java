@@ -451,6 +451,11 @@ final class KeyedTurns implements KeyOrder.Turns {
     }
 
     @Override
+    public int maxPassedOver() {
+        return feed.throttle().apply(KeyOrder.MOST_PASSED_OVER);
+    }
+
+    @Override
     public void roomIsMade() {
         feed.consumerReady();
     }

@@ -12,6 +12,7 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Answer.Granted;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.CreditRequest;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.log.CommitLog;
@@ -45,10 +46,12 @@ final class CreditPolicy {
     private static final int MAX_FIRST_CREDIT = 32;
 
     private final CommitLog log;
+    private final HeapLimit heap;
     private final WarningPace warnings;
 
     CreditPolicy(Foundation shard) {
         this.log = shard.log();
+        this.heap = shard.heap();
         this.warnings = new WarningPace(shard.clock());
     }
 
@@ -60,6 +63,7 @@ final class CreditPolicy {
         for (Backlog backlog : producer.backlogs) {
             if (request.hasMessage() && !backlog.admitsOverdraft(request)) return refuse(producer, backlog);
         }
+        if (heap.isFull()) return withhold(producer, request, "heap", heap::refusal);
         long most = Long.MAX_VALUE;
         if (!producer.destination.kind().isTemporary()) {
             if (!log.acceptsMessages())

@@ -27,7 +27,7 @@ public final class Guard {
     final String deadLetterQueue;
     final CreditPolicy credit;
     final SendingSessions sendingSessions;
-    final ObjectMemory objects = new ObjectMemory(Runtime.getRuntime().maxMemory());
+    final ObjectMemory objects;
     private final Access access;
     private final Map<String, Account> accounts = new HashMap<>();
     private final Map<String, Account> externalAccounts = new HashMap<>();
@@ -37,6 +37,7 @@ public final class Guard {
         this.deadLetterQueue = deadLetterQueue;
         this.shard = shard;
         this.access = access;
+        this.objects = new ObjectMemory(Runtime.getRuntime().maxMemory(), shard.heap());
         this.backlogs = backlogs;
         this.credit = new CreditPolicy(shard);
         sendingSessions = access.sendingSessions();

@@ -2,6 +2,7 @@ package org.larchmq.broker.guard;
 
 import java.util.function.BooleanSupplier;
 import org.larchmq.broker.session.Budget;
+import org.larchmq.broker.settings.HeapLimit;
 
 /**
  * Bounds the heap that the {@link OpenObject}s of all connections take. Until it ends, a connection counts with the most
@@ -10,6 +11,7 @@ import org.larchmq.broker.session.Budget;
  * <pre>
  * | a connection                  | may grow                                    |
  * | up to 16 KiB                  | always; network.maxConnections bounds these |
+ * | while the heap is full        | until an eighth of the limit is used        |
  * | of a user without permissions | until a quarter of the limit is used        |
  * | beyond 256 KiB                | until three quarters are used               |
  * | any other                     | until all is used                           |
@@ -20,9 +22,11 @@ final class ObjectMemory {
     private static final int MODEST_BYTES = 256 << 10;
 
     private final long limitBytes;
+    private final HeapLimit heap;
     private long usedBytes;
 
-    ObjectMemory(long heapBytes) {
+    ObjectMemory(long heapBytes, HeapLimit heap) {
+        this.heap = heap;
         this.limitBytes = heapBytes / 4;
     }
 
@@ -63,6 +67,7 @@ final class ObjectMemory {
         }
 
         private long limitFor(long wantedBytes) {
+            if (heap.isFull()) return limitBytes / 8;
             if (!hasPermissions.getAsBoolean()) return limitBytes / 4;
             return wantedBytes > MODEST_BYTES ? limitBytes / 4 * 3 : limitBytes;
         }

@@ -220,6 +220,10 @@ public final class SessionGuard {
 
     // ---- sending
 
+    public boolean usesCredit() {
+        return client.usesCredit();
+    }
+
     /** Makes what checks the session's messages to a destination. @param isOwn whether it is a temporary one of the session */
     public SendPermit permitFor(Destination destination, boolean isOwn) {
         return new SendPermit(destination, isOwn);

@@ -65,6 +65,11 @@ public final class KeyOrder<C extends Taker> {
 
         /** Messages that stopped at {@link KeyOrder#isFull} need another turn, even if nothing is called up. */
         void roomIsMade();
+
+        /** How many messages may be passed over now. */
+        default int maxPassedOver() {
+            return MOST_PASSED_OVER;
+        }
     }
 
     public KeyOrder(Turns turns) {
@@ -95,7 +100,7 @@ public final class KeyOrder<C extends Taker> {
 
     /** Whether so much waits that nothing more is passed over, and no further key is begun: it might come to rest, too. */
     public boolean isFull() {
-        return passedOver >= MOST_PASSED_OVER;
+        return passedOver >= turns.maxPassedOver();
     }
 
     /** Messages that wait for their key. */
@@ -494,7 +499,7 @@ public final class KeyOrder<C extends Taker> {
 
     private void callUp(Key<C> key, Key.Row<C> row) {
         long place = row.removeFirst();
-        if (passedOver-- == MOST_PASSED_OVER) turns.roomIsMade();
+        if (passedOver-- == turns.maxPassedOver()) turns.roomIsMade();
         if (!row.line.callsUp.test(place)) return;
         row.line.calledUp.put(place, key);
         row.calledUp(place);

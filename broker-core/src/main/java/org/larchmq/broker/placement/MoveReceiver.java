@@ -27,6 +27,7 @@ import org.larchmq.broker.placement.MovedMessage.State;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.retry.GroupTopicRegistry;
 import org.larchmq.broker.send.MessageImporter;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.sharding.CallResult;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.RetiredIds;
@@ -83,6 +84,7 @@ final class MoveReceiver {
         if (last != null && last.batchId() > batchId) throw ChangePlanner.refusal("it has received a later batch");
         if (!core.log().acceptsMessages())
             throw new ProtocolException(ErrorCode.DISK_FULL, "its disk is full; free some space");
+        core.heap().checkBelow(HeapLimit.Level.FULL);
         if (bodyOffset == PARCEL) {
             Parcel parcel = Parcel.decode(in);
             int first = last != null && last.batchId() == batchId ? last.index() + 1 : 0;

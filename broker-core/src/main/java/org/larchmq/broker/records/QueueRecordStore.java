@@ -14,6 +14,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.session.RecordStore;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
@@ -29,6 +30,10 @@ public final class QueueRecordStore implements RecordStore {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRecordStore.class);
 
     private static final int BYTES_PER_STEP = 1 << 20;
+
+    /** Consumers need such records, so a full heap does not refuse them. */
+    private static final int SMALL_RECORD_BYTES = 1024;
+
     private static final int MIN_BYTES_PER_RECORD = 1024;
     private static final int ENTRY_OVERHEAD_BYTES = 2048;
     private static final int MAX_REPORTS = 100;
@@ -165,12 +170,15 @@ public final class QueueRecordStore implements RecordStore {
     @Override
     public void checkPut(String key, int valueBytes) {
         checkLimits(key, valueBytes);
+        shard.heap().checkBelow(index.offsetOf(key) == null ? HeapLimit.Level.NEARLY_FULL : HeapLimit.Level.FULL);
         if (!shard.log().acceptsMessages()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
     }
 
     @Override
     public void put(String key, byte[] value) {
         checkLimits(key, value.length);
+        if (value.length > SMALL_RECORD_BYTES && index.offsetOf(key) == null)
+            shard.heap().checkBelow(HeapLimit.Level.FULL);
         CommitLog log = shard.log();
         long keptBytes = Math.min(log.reservedBytes() / 2, MAX_KEPT_RESERVE_BYTES);
         if (!log.acceptsMessages() && log.usableBytes() - value.length < keptBytes)

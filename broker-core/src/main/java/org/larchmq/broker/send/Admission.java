@@ -16,6 +16,7 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ClientPolicy;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.RunTimeSettings;
@@ -135,6 +136,9 @@ public final class Admission {
         if (hasReadOnly && policy.of(destination, DestinationSettings.READ_ONLY))
             return new Answer.Refused(
                     ErrorCode.AUTHORIZATION, destination + " is read-only; an operator can set its readOnly to false");
+        // credit is a promise; it is withheld instead
+        if (shard.heap().isFull() && !destinations.guard().usesCredit())
+            return new Answer.Refused(ErrorCode.LIMIT_REACHED, shard.heap().refusal());
         Answer.Refused refused = admitNew(destination, message, message.deliveryTimeMillis() > 0);
         if (refused == null && ids.isRelayed(message)) refused = checkMaySendToOrigin(destinations, message);
         return refused != null ? refused : destinations.admit(destination, message);
@@ -249,6 +253,12 @@ public final class Admission {
     /** Whether the log takes another message: false while the disk is at its high-water mark. */
     public boolean hasRoom() {
         return log.acceptsMessages();
+    }
+
+    /** @throws ProtocolException if the disk or the heap takes no further message */
+    void checkRoom() {
+        if (!hasRoom()) throw new ProtocolException(ErrorCode.DISK_FULL, DISK_FULL);
+        shard.heap().checkBelow(HeapLimit.Level.FULL);
     }
 
     /** Like {@link #hasRoom()}. A message that was sent within credit may also use the first quarter of the reserved space. */

@@ -142,13 +142,13 @@ public final class MessageImporter {
 
     /** See {@link Deduplicator#importIds}. */
     public long importIds(Destination destination, int total, int from, byte[] fingerprints) {
-        if (!sends.admission.hasRoom()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
+        sends.admission.checkRoom();
         return sends.writer.deduplicator().importIds(destination, total, from, fingerprints);
     }
 
     /** See {@link Deduplicator#importRetiredIds}. */
     public long importRetiredIds(byte[] fingerprints) {
-        if (!sends.admission.hasRoom()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
+        sends.admission.checkRoom();
         return sends.writer.deduplicator().importRetiredIds(fingerprints);
     }
 
@@ -158,7 +158,7 @@ public final class MessageImporter {
             ImportedMessage message,
             Map<Destination, Set<Subscription>> recipients,
             MessageRef content) {
-        if (!sends.admission.hasRoom()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
+        sends.admission.checkRoom();
         if (createsDestination(message)) destinations.declare(message.isTopic(), message.name());
         if (message.consumed()) {
             Destination history = holders.historyOf(message);

@@ -401,6 +401,7 @@ public record BrokerSettings(
      * @param maxDestinations           queues and topics together
      * @param maxConsumersPerConnection consumers one connection may have open
      * @param maxUnsettledPerConsumer   messages one consumer may hold without settling them; then it gets no more
+     * @param heap                      refuses growth when the heap fills up
      */
     public record Limits(
             int maxMessageBytes,
@@ -409,7 +410,8 @@ public record BrokerSettings(
             long memoryBudgetBytes,
             int maxDestinations,
             int maxConsumersPerConnection,
-            int maxUnsettledPerConsumer) {
+            int maxUnsettledPerConsumer,
+            HeapLimit heap) {
         public static final Limits DEFAULT = new Limits(
                 100 << 20,
                 256L << 20,
@@ -429,6 +431,26 @@ public record BrokerSettings(
             inRange("limits.maxUnsettledPerConsumer", maxUnsettledPerConsumer, 1, 10_000_000);
         }
 
+        /** Without a limit on the heap. */
+        public Limits(
+                int maxMessageBytes,
+                long maxTransactionBytes,
+                int maxTransactionMessages,
+                long memoryBudgetBytes,
+                int maxDestinations,
+                int maxConsumersPerConnection,
+                int maxUnsettledPerConsumer) {
+            this(
+                    maxMessageBytes,
+                    maxTransactionBytes,
+                    maxTransactionMessages,
+                    memoryBudgetBytes,
+                    maxDestinations,
+                    maxConsumersPerConnection,
+                    maxUnsettledPerConsumer,
+                    HeapLimit.NONE);
+        }
+
         public Limits withMemoryBudget(long changedBytes) {
             return new Limits(
                     maxMessageBytes,
@@ -437,7 +459,20 @@ public record BrokerSettings(
                     changedBytes,
                     maxDestinations,
                     maxConsumersPerConnection,
-                    maxUnsettledPerConsumer);
+                    maxUnsettledPerConsumer,
+                    heap);
+        }
+
+        public Limits with(HeapLimit changed) {
+            return new Limits(
+                    maxMessageBytes,
+                    maxTransactionBytes,
+                    maxTransactionMessages,
+                    memoryBudgetBytes,
+                    maxDestinations,
+                    maxConsumersPerConnection,
+                    maxUnsettledPerConsumer,
+                    changed);
         }
     }
 

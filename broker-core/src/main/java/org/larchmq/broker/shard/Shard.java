@@ -67,6 +67,7 @@ import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.Destination;
@@ -184,7 +185,14 @@ public final class Shard {
         this.cycle = new CommitCycle(around.loop(), log, ledger, writer, dispatcher, host::failed);
         dispatcher.reportDeliveriesTo(cycle.sendSlices());
         policy.onAdvance(cycle::schedule);
-        this.core = new Foundation(state, store.journal(), log, cycle, around.loop(), around.clock());
+        this.core = new Foundation(
+                state,
+                store.journal(),
+                log,
+                cycle,
+                around.loop(),
+                around.clock(),
+                settings.limits().heap());
         this.network = around.network();
         this.sharding = Sharding.create(core, network);
         this.ownership = new Ownership(sharding, destinationPolicy);
@@ -298,6 +306,11 @@ public final class Shard {
                 memoryBytes);
     }
 
+    private void followHeap() {
+        if (dispatcher.throttle().set(core.heap().isFull())) cycle.schedule();
+        cycle.runLater(core.heap().hasReached(HeapLimit.Level.HIGH) ? 50 : 500, this::followHeap);
+    }
+
     /** With synchronous flushing, small batches are flushed on the loop itself. */
     private Flusher flusher(Surroundings around) {
         if (settings.store().flush() != BrokerSettings.Flush.SYNC) return around.flusher();
@@ -406,6 +419,7 @@ public final class Shard {
         }
         unused.schedule();
         review.begin();
+        if (core.heap().isEnabled()) followHeap();
         timeouts.start();
         patterns.scheduleSweep();
         // relocation follows checkpoints, and an idle broker takes none

@@ -1,5 +1,7 @@
 package org.larchmq.broker.state;
 
+import java.util.function.BooleanSupplier;
+
 /** How much memory messages that are not in the log may take together. Shard thread only. */
 public final class MemoryBudget {
     /** What a message costs beside its bytes. */
@@ -11,10 +13,17 @@ public final class MemoryBudget {
     private static final int SMALLEST_SHARE_BYTES = 1 << 20;
 
     private final long limitBytes;
+    private final BooleanSupplier isHeapShort;
     private long usedBytes;
 
     public MemoryBudget(long limitBytes) {
+        this(limitBytes, () -> false);
+    }
+
+    /** @param isHeapShort while it is true, no further message fits */
+    public MemoryBudget(long limitBytes, BooleanSupplier isHeapShort) {
         this.limitBytes = limitBytes;
+        this.isHeapShort = isHeapShort;
     }
 
     /**
@@ -25,7 +34,7 @@ public final class MemoryBudget {
     boolean take(int messageBytes, long usedByQueue) {
         long share = Math.max(SMALLEST_SHARE_BYTES, limitBytes / SHARES);
         if (usedByQueue + messageBytes + OVERHEAD_BYTES > share) return false;
-        if (usedBytes + messageBytes + OVERHEAD_BYTES > limitBytes) return false;
+        if (usedBytes + messageBytes + OVERHEAD_BYTES > limitBytes || isHeapShort.getAsBoolean()) return false;
         usedBytes += messageBytes + OVERHEAD_BYTES;
         return true;
     }

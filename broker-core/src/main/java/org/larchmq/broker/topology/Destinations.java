@@ -7,6 +7,7 @@ import org.larchmq.broker.journal.TopologyEntry.DefaultRetentionEnabled;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.journal.TopologyEntry.OnDemandTopicCreated;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.DestinationKind;
@@ -70,6 +71,7 @@ public final class Destinations {
         if (TemporaryDestinations.isReserved(name)) throw noTemporary(name);
         checkCreatesOnFirstUse(DestinationKind.TOPIC, name);
         onDemandTopics.makeRoom();
+        settings.limits().heap().checkBelow(HeapLimit.Level.NEARLY_FULL);
     }
 
     /** Returns a topic, and creates a missing one on demand, whatever the limits. */
@@ -168,6 +170,7 @@ public final class Destinations {
 
     /** @throws ProtocolException LIMIT_REACHED when there cannot be another one */
     void checkCount() {
+        settings.limits().heap().checkBelow(HeapLimit.Level.NEARLY_FULL);
         int limit = settings.limits().maxDestinations();
         if (state.destinations().size() >= limit) {
             throw new ProtocolException(

@@ -26,6 +26,7 @@ import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.session.ReservedSubscriptionNames;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.ShardState;
@@ -262,6 +263,7 @@ public final class TopicSubscriptions {
 
     /** Throws LIMIT_REACHED if there cannot be another durable subscription. */
     public void checkCount(int existing) {
+        settings.limits().heap().checkBelow(HeapLimit.Level.NEARLY_FULL);
         int most = settings.limits().maxDestinations();
         if (existing < most) return;
         throw new ProtocolException(

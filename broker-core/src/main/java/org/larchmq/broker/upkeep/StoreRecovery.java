@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.Replay;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.CheckpointCodec;
 import org.larchmq.broker.state.MemoryBudget;
 import org.larchmq.broker.state.ShardState;
@@ -117,7 +118,10 @@ public final class StoreRecovery {
     }
 
     private ShardState newState(ConsumeQueueStore queues, boolean skipSnapshots) {
-        return new ShardState(queues, new MemoryBudget(settings.limits().memoryBudgetBytes()), skipSnapshots);
+        HeapLimit heap = settings.limits().heap();
+        var budget =
+                new MemoryBudget(settings.limits().memoryBudgetBytes(), () -> heap.hasReached(HeapLimit.Level.HIGH));
+        return new ShardState(queues, budget, skipSnapshots);
     }
 
     private CommitLogSettings logSettings() {

@@ -3,11 +3,12 @@ package org.larchmq.broker.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.settings.HeapLimit;
 
 class ObjectMemoryTest {
     private static final long LIMIT_BYTES = 4 << 20;
 
-    private final ObjectMemory memory = new ObjectMemory(4 * LIMIT_BYTES);
+    private final ObjectMemory memory = new ObjectMemory(4 * LIMIT_BYTES, HeapLimit.NONE);
 
     private ObjectMemory.Share connect(boolean hasPermissions) {
         return memory.new Share(() -> hasPermissions);

@@ -14,6 +14,7 @@ import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
+import org.larchmq.broker.settings.HeapDefault;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.message.Units;
 
@@ -52,16 +53,20 @@ record SharedSettings(Map<String, String> values) {
         values.put("limits.maxMessage", "" + limits.maxMessageBytes());
         values.put("limits.maxTransaction", "" + limits.maxTransactionBytes());
         values.put("limits.maxTransactionMessages", "" + limits.maxTransactionMessages());
-        values.put("limits.maxDestinations", "" + limits.maxDestinations());
+        values.put(
+                "limits.maxDestinations",
+                "" + HeapDefault.DESTINATIONS.comparable(limits.maxDestinations(), limits.heap()));
         values.put("limits.maxConsumersPerConnection", "" + limits.maxConsumersPerConnection());
         values.put("limits.maxUnsettledPerConsumer", "" + limits.maxUnsettledPerConsumer());
-        values.put("schedule.max", "" + broker.schedule().max());
+        values.put(
+                "schedule.max",
+                "" + HeapDefault.SCHEDULED.comparable(broker.schedule().max(), limits.heap()));
         HalfSettings halves = broker.transactional();
         values.put("transactional.checkAfter", Units.duration(halves.checkAfterMillis()));
         values.put("transactional.executeTimeout", Units.duration(halves.executeTimeoutMillis()));
         values.put("transactional.maxChecks", "" + halves.maxChecks());
         values.put("transactional.undecided", halves.undecided().text());
-        values.put("transactional.max", "" + halves.max());
+        values.put("transactional.max", "" + HeapDefault.TRANSACTIONAL.comparable(halves.max(), limits.heap()));
         values.put("destinations.createOnFirstUse", "" + broker.destinations().createOnFirstUse());
         values.put("destinations.names", broker.destinations().names().text());
         return withDestinations(values, broker.destinations());

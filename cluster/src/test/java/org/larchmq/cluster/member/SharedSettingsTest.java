@@ -18,6 +18,8 @@ import org.larchmq.broker.settings.BrokerSettings.Destinations;
 import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
+import org.larchmq.broker.settings.HeapDefault;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -30,6 +32,15 @@ class SharedSettingsTest {
     private static String refusal(String ofCluster, String ofNewBroker) {
         Card card = new Card(0, new ReplicaId(1), "shop", "b:1", "", "", new Release("", 1), ofNewBroker);
         return Joining.unlike(SharedSettings.parse(ofCluster), card);
+    }
+
+    @Test
+    void defaultsThatFollowTheHeapAreEqualOnAllBrokers() {
+        var heap = new HeapLimit(160 << 20, HeapLimit.DEFAULT_PERCENT);
+        BrokerSettings small = USUAL.with(USUAL.limits().with(heap));
+        var derived = new BrokerSettings.Schedule((int) HeapDefault.SCHEDULED.valueFor(heap.heapBytes()));
+        assertThat(SharedSettings.of(CLUSTER, small.with(derived))).isEqualTo(SharedSettings.of(CLUSTER, USUAL));
+        assertThat(refusal(USUAL, small.with(new BrokerSettings.Schedule(5)))).contains("schedule.max=5");
     }
 
     private static String refusal(BrokerSettings ofCluster, BrokerSettings ofNewBroker) {

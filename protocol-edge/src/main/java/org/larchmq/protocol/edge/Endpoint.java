@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.message.NameSyntax;
 import org.larchmq.protocol.net.ConnectionMemory;
 import org.larchmq.protocol.net.DeliveryPace;
@@ -42,6 +43,7 @@ public final class Endpoint implements AutoCloseable {
 
     private final BrokerSettings.Network settings;
     private final NameSyntax names;
+    private final HeapLimit heap;
     private final Logins logins;
     private final About about;
     private final EventLoop shardLoop;
@@ -103,6 +105,7 @@ public final class Endpoint implements AutoCloseable {
         this.names = settings.destinations().names();
         this.logins = Logins.of(settings);
         this.about = about;
+        this.heap = settings.limits().heap();
 
         this.shardLoop = shardLoop;
         this.nextTurn = new NextTurn(shardLoop);
@@ -148,6 +151,10 @@ public final class Endpoint implements AutoCloseable {
     /** Gives access to the shard's loop to an owner that handles the failures of its tasks. */
     public LoopTasks shardTasks(Consumer<Throwable> failed) {
         return new LoopTasks(shardLoop, failed);
+    }
+
+    public HeapLimit heap() {
+        return heap;
     }
 
     public NameSyntax names() {
@@ -236,7 +243,12 @@ public final class Endpoint implements AutoCloseable {
     }
 
     private int currentLimit() {
-        return Math.min(maxConnections, sockets.maxConnections());
+        // consumers must still be able to connect, since they are the remedy
+        return Math.min(heap.isFull() ? maxWhileHeapIsFull() : maxConnections, sockets.maxConnections());
+    }
+
+    private int maxWhileHeapIsFull() {
+        return (int) Math.min(maxConnections, heap.heapBytes() >> 20);
     }
 
     public SocketBudget sockets() {
@@ -281,6 +293,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     public String connectionLimitText() {
+        if (heap.isFull()) return heap.refusal();
         return sockets.maxConnections() < settings.maxConnections()
                 ? sockets.limitText()
                 : "the broker has " + maxConnections

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.broker.settings.HeapDefault;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.config.Configuration.Rule;
 import org.larchmq.server.config.Configuration.Value;
+import org.larchmq.server.config.Origin;
 import org.larchmq.server.config.SettingDocs;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.Password;
@@ -60,7 +62,11 @@ final class ConfigCommand implements Callable<Integer> {
         configuration.warnings().forEach(this::warn);
 
         for (Value value : configuration.values()) {
-            out.printf("%-33s %-12s %s%n", value.key().name(), value.shown(), value.origin());
+            String rule = HeapDefault.of(value.key().name())
+                    .filter(derived -> value.origin().equals(Origin.DEFAULT))
+                    .map(derived -> " (at most " + derived.rule() + ")")
+                    .orElse("");
+            out.printf("%-33s %-12s %s%s%n", value.key().name(), value.shown(), value.origin(), rule);
         }
         for (Rule rule : configuration.rules()) {
             out.printf("%-33s %-12s %s%n", rule.pattern() + " " + rule.setting(), rule.text(), rule.origin());

@@ -7,10 +7,13 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.larchmq.broker.Broker;
 import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.server.config.Configuration;
+import org.larchmq.server.memory.HeapMonitor;
+import org.larchmq.server.memory.ProcessMemory;
 import org.larchmq.server.process.Administration;
 import org.larchmq.server.process.BrokerProcess;
 import org.larchmq.server.process.RunningBroker;
@@ -19,6 +22,7 @@ import org.larchmq.server.security.LocalSecret;
 import org.larchmq.server.security.Security;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.catalog.RestoreMarker;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,7 +52,7 @@ final class StartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Configuration configuration = settings.load(cluster.settings());
+        Configuration configuration = loadConfiguration();
         Optional<ClusterSettings> member = cluster.of(configuration);
         data.usable();
         refuseSecondStart();
@@ -64,18 +68,33 @@ final class StartCommand implements Callable<Integer> {
                 new Security(configuration.security(data.directory()), secret, member.isPresent())) {
             BrokerSettings broker = configuration.brokerSettings(data.directory(), authenticator);
             StartReport.log(configuration, broker, configuration.usersFile(data.directory()));
-            var administration =
-                    new Administration(broker, configuration, () -> settings.load(cluster.settings()), secret.text());
-            return new BrokerProcess(
-                            broker,
-                            member,
-                            configuration.protocolPorts(),
-                            administration,
-                            spec.commandLine().getOut())
-                    .run();
+            checkMemory();
+            var administration = new Administration(broker, configuration, this::loadConfiguration, secret.text());
+            try (HeapMonitor unused = HeapMonitor.start(broker.limits().heap())) {
+                return new BrokerProcess(
+                                broker,
+                                member,
+                                configuration.protocolPorts(),
+                                administration,
+                                spec.commandLine().getOut())
+                        .run();
+            }
         } catch (BrokerStartException e) {
             throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
         }
+    }
+
+    private Configuration loadConfiguration() {
+        return settings.load(cluster.settings()).fitToHeap(Runtime.getRuntime().maxMemory());
+    }
+
+    private static void checkMemory() {
+        ProcessMemory memory = ProcessMemory.current(Broker.directMemoryBytes());
+        Optional<String> refusal = memory.refusal();
+        if (refusal.isPresent()) throw new CommandException(ExitCodes.USAGE, refusal.get());
+        memory.warning()
+                .ifPresent(
+                        warning -> LoggerFactory.getLogger(StartCommand.class).warn("LMQ321 {}", warning));
     }
 
     /** A backup that was copied one level too deep would be ignored, and the broker would start empty. */

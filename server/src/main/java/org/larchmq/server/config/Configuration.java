@@ -24,6 +24,8 @@ import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
+import org.larchmq.broker.settings.HeapDefault;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.settings.TlsSettings;
@@ -105,6 +107,7 @@ public final class Configuration {
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> environment;
     private boolean hasLdapMechanisms;
+    private long heapBytes;
 
     private Configuration(Map<String, String> environment) {
         this.environment = environment;
@@ -426,7 +429,20 @@ public final class Configuration {
                 number(SettingKeys.DEDUPLICATION_MAX_IDS, Store.DEFAULT.deduplicationMaxIds()));
     }
 
+    /** Lowers the defaults to what fits a heap that the broker has to itself, and enables limits.maxHeapPercent. Returns this. */
+    public Configuration fitToHeap(long bytes) {
+        heapBytes = bytes;
+        for (Value value : values()) {
+            if (!value.origin().equals(Origin.DEFAULT)) continue;
+            SettingKey key = value.key();
+            HeapDefault.of(key.name())
+                    .ifPresent(derived -> put(key, key.type().format(derived.valueFor(bytes)), Origin.DEFAULT));
+        }
+        return this;
+    }
+
     private Limits limits() {
+        HeapLimit heap = new HeapLimit(heapBytes, wholeNumber(SettingKeys.MAX_HEAP_PERCENT));
         return new Limits(
                 wholeNumber(SettingKeys.MAX_MESSAGE),
                 number(SettingKeys.MAX_TRANSACTION),
@@ -434,7 +450,8 @@ public final class Configuration {
                 number(SettingKeys.MEMORY_BUDGET, Limits.DEFAULT.memoryBudgetBytes()),
                 wholeNumber(SettingKeys.MAX_DESTINATIONS),
                 wholeNumber(SettingKeys.MAX_CONSUMERS),
-                wholeNumber(SettingKeys.MAX_UNSETTLED));
+                wholeNumber(SettingKeys.MAX_UNSETTLED),
+                heap.isEnabled() ? heap : HeapLimit.NONE);
     }
 
     private Map<DestinationSetting<?>, String> ofAllDestinations() {

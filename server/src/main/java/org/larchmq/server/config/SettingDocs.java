@@ -3,6 +3,7 @@ package org.larchmq.server.config;
 import java.util.List;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.HeapDefault;
 
 /** The table of settings as a commented configuration file and as a page of documentation. */
 public final class SettingDocs {
@@ -67,6 +68,9 @@ public final class SettingDocs {
     }
 
     private static String meaningWithAuto(SettingKey key) {
+        var derived = HeapDefault.of(key.name());
+        if (derived.isPresent())
+            return key.meaning() + " The default is at most " + derived.get().rule() + ".";
         return key.takesAuto() ? key.meaning() + " " + key.defaultText() + ": " + key.automatic() + "." : key.meaning();
     }
 

@@ -25,6 +25,7 @@ import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.EditDistance;
 import org.larchmq.broker.settings.HalfSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.message.NameSyntax;
@@ -245,11 +246,17 @@ public final class SettingKeys {
             "a quarter of the Java heap, at least 16MiB",
             "Memory for non-persistent messages; one priority of a destination may use a quarter. Beyond"
                     + " it, messages spill to the log.");
+    static final SettingKey MAX_HEAP_PERCENT = key(
+            "limits.maxHeapPercent",
+            WHOLE_NUMBER,
+            HeapLimit.DEFAULT_PERCENT,
+            "Share of the heap, after garbage collection, at which sends are refused. New destinations and durable"
+                    + " subscriptions are refused 10 points below it, and the memory check warns 20 points below it.");
     static final SettingKey MAX_DESTINATIONS = key(
             "limits.maxDestinations",
             WHOLE_NUMBER,
             Limits.DEFAULT.maxDestinations(),
-            "Maximum number of queues and topics.");
+            "Maximum number of queues, topics and wildcard patterns together, and of durable subscriptions.");
     static final SettingKey MAX_CONSUMERS = key(
             "limits.maxConsumersPerConnection",
             WHOLE_NUMBER,

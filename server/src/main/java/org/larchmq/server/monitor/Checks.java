@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.larchmq.broker.Inspection;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.cluster.status.Advertised;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaStatus;
@@ -47,6 +49,18 @@ final class Checks {
                         vitals.connections() >= vitals.maxConnections(),
                         "%,d of %,d connections are open".formatted(vitals.connections(), vitals.maxConnections()),
                         "Look for a client that leaks connections, or raise network.maxConnections")));
+        reading.vitals()
+                .map(Inspection.Vitals::heap)
+                .filter(heap -> heap.hasReached(HeapLimit.Level.HIGH))
+                .ifPresent(heap -> {
+                    all.removeIf(check -> check.name() == Name.MEMORY);
+                    all.add(Check.of(
+                            Name.MEMORY,
+                            true,
+                            heap.hasReached(HeapLimit.Level.NEARLY_FULL),
+                            "The broker has " + heap.describe(),
+                            "To make room, " + HeapLimit.REMEDY));
+                });
         reading.shard().ifPresent(shard -> all.addAll(shard.checks()));
         all.sort(Comparator.comparing(Check::name));
         return all;

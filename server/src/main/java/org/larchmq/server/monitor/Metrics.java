@@ -20,6 +20,7 @@ import org.larchmq.broker.session.Views.Latencies;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoreView;
 import org.larchmq.broker.session.Views.SubscriptionView;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaState;
 import org.larchmq.cluster.status.ReplicaStatus;
@@ -179,6 +180,14 @@ public final class Metrics {
                 count,
                 "protocol",
                 protocol));
+        out.gauge(
+                "larchmq_heap_live_bytes",
+                "Heap in use after garbage collection; it can include uncollected garbage.",
+                vitals.heap().liveBytes());
+        out.gauge(
+                "larchmq_heap_limit_bytes",
+                "Live heap at which sends are refused (limits.maxHeapPercent).",
+                vitals.heap().thresholdBytes(HeapLimit.Level.FULL));
         out.gauge("larchmq_connections_limit", "Maximum number of connections.", vitals.maxConnections());
         out.counter(
                 "larchmq_logins", "Successful authentications, of messaging clients and over HTTP.", vitals.logins());

@@ -80,7 +80,9 @@ public final class LeaderChecks {
         for (Check check : ofLeader(askLeader)) all.put(check.name(), check);
         for (Check check : own) {
             // a healthy follower must still say that the leader refuses sends or logins
-            if (check.name() == Check.Name.DISK || check.name().isOfLogins())
+            if (check.name() == Check.Name.DISK
+                    || check.name() == Check.Name.MEMORY
+                    || check.name().isOfLogins())
                 all.merge(check.name(), check, (leaders, local) -> WORSE.apply(local, leaders));
             else all.put(check.name(), check);
         }

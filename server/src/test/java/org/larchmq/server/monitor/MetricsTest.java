@@ -25,6 +25,7 @@ import org.larchmq.broker.session.Views.Failures;
 import org.larchmq.broker.session.Views.Figures;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.broker.sharding.ShardStatus;
 import org.larchmq.cluster.status.StatusCodec;
@@ -176,7 +177,7 @@ class MetricsTest {
                 Instant.EPOCH,
                 Node.Phase.STOPPING,
                 100,
-                Optional.of(new Inspection.Vitals(10, 10, 0, 0, Map.of(), 0, 0, Map.of("larch", 10))),
+                Optional.of(new Inspection.Vitals(10, 10, 0, 0, Map.of(), 0, 0, Map.of("larch", 10), HeapLimit.NONE)),
                 Optional.of(figures),
                 Optional.of(StatusCodec.decode("cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step")),
                 Optional.of(new Reading.Certificate(Instant.MAX, "", "the key does not fit")),

@@ -1,0 +1,2 @@
+/** Measures the memory of the broker's process. */
+package org.larchmq.server.memory;
