@@ -22,6 +22,10 @@ final class Handouts {
         this.subscription = subscription;
     }
 
+    boolean has(int priority) {
+        return logged[priority] != null;
+    }
+
     Handout logged(int priority) {
         if (logged[priority] == null) logged[priority] = made(subscription.logged(priority), priority, false);
         return logged[priority];

@@ -39,6 +39,7 @@ public final class HeapLimit {
 
     private final long heapBytes;
     private final int percent;
+    private volatile long reservedBytes;
     private volatile Measurement last = new Measurement(0, Level.NORMAL);
 
     public HeapLimit(long heapBytes, int percent) {
@@ -65,13 +66,18 @@ public final class HeapLimit {
 
     /** Records the heap that a garbage collection has left in use. */
     public void update(long liveBytes) {
-        last = new Measurement(liveBytes, levelOf(liveBytes));
+        last = new Measurement(liveBytes + reservedBytes, levelOf(liveBytes));
+    }
+
+    /** Counts heap that is not allocated yet as in use, from the next measurement on. */
+    public void reserve(long bytes) {
+        reservedBytes = bytes;
     }
 
     public Level levelOf(long liveBytes) {
         Level reached = Level.NORMAL;
         for (Level level : Level.values()) {
-            if (isEnabled() && liveBytes >= thresholdBytes(level)) reached = level;
+            if (isEnabled() && liveBytes + reservedBytes >= thresholdBytes(level)) reached = level;
         }
         return reached;
     }

@@ -67,7 +67,6 @@ import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
-import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.Destination;
@@ -306,11 +305,6 @@ public final class Shard {
                 memoryBytes);
     }
 
-    private void followHeap() {
-        if (dispatcher.throttle().set(core.heap().isFull())) cycle.schedule();
-        cycle.runLater(core.heap().hasReached(HeapLimit.Level.HIGH) ? 50 : 500, this::followHeap);
-    }
-
     /** With synchronous flushing, small batches are flushed on the loop itself. */
     private Flusher flusher(Surroundings around) {
         if (settings.store().flush() != BrokerSettings.Flush.SYNC) return around.flusher();
@@ -419,7 +413,7 @@ public final class Shard {
         }
         unused.schedule();
         review.begin();
-        if (core.heap().isEnabled()) followHeap();
+        new HeapWatch(core, dispatcher).start();
         timeouts.start();
         patterns.scheduleSweep();
         // relocation follows checkpoints, and an idle broker takes none
@@ -558,6 +552,7 @@ public final class Shard {
     void end(boolean isCommitted) {
         if (stopped && isCommitted) checkpointer.last();
         cycle.down();
+        core.heap().reserve(0);
     }
 
     /** Both steps, for a broker that stands alone. */
@@ -570,6 +565,7 @@ public final class Shard {
     /** Another broker leads: nothing is taken, written or told any more, and what the log has may be taken back. */
     void depose() {
         cycle.down();
+        core.heap().reserve(0);
         log.abandon(new IllegalStateException("another broker is the leader"));
     }
 

@@ -17,7 +17,10 @@ public final class OffsetSet {
     private static final long CHUNK = 1L << CHUNK_BITS;
     private static final long NONE = -1;
 
-    private final TreeMap<Long, RoaringBitmap> chunks = new TreeMap<>(); // none of them empty
+    /** Never modified. A subscription has over a dozen sets for each priority, and most of them stay empty. */
+    private static final TreeMap<Long, RoaringBitmap> NO_CHUNKS = new TreeMap<>();
+
+    private TreeMap<Long, RoaringBitmap> chunks = NO_CHUNKS; // none of them empty
     private long lastNumber = NONE;
     private RoaringBitmap last;
 
@@ -141,7 +144,7 @@ public final class OffsetSet {
     }
 
     public void clear() {
-        chunks.clear();
+        if (!chunks.isEmpty()) chunks.clear();
         forgetLast();
     }
 
@@ -166,7 +169,7 @@ public final class OffsetSet {
             } catch (java.io.IOException e) {
                 throw new java.io.UncheckedIOException(e);
             }
-            chunks.put(number, bits);
+            put(number, bits);
         }
     }
 
@@ -189,11 +192,16 @@ public final class OffsetSet {
         return last = bits;
     }
 
+    private void put(long number, RoaringBitmap bits) {
+        if (chunks == NO_CHUNKS) chunks = new TreeMap<>();
+        chunks.put(number, bits);
+    }
+
     private RoaringBitmap made(long number) {
         RoaringBitmap bits = find(number);
         if (bits != null) return bits;
         bits = new RoaringBitmap();
-        chunks.put(number, bits);
+        put(number, bits);
         lastNumber = number;
         return last = bits;
     }

@@ -17,9 +17,10 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
-/** The heap has 100 bytes here, so a measurement is a percentage. */
 class FullHeapTest {
-    private final HeapLimit heap = new HeapLimit(100, HeapLimit.DEFAULT_PERCENT);
+    private static final long PERCENT = 1 << 20;
+
+    private final HeapLimit heap = new HeapLimit(100 * PERCENT, HeapLimit.DEFAULT_PERCENT);
     private final BrokerSettings settings = SimulatedBroker.SETTINGS.with(BrokerSettings.Limits.DEFAULT.with(heap));
     private final SimulatedDisk disk = new SimulatedDisk(1);
     private final SimulatedClock clock = new SimulatedClock();
@@ -30,7 +31,7 @@ class FullHeapTest {
 
     @Test
     void nonPersistentMessagesGoToDiskFirst() {
-        heap.update(50);
+        heap.update(50 * PERCENT);
         assertThat(send(message(false))).isEqualTo(ErrorCode.OK);
         assertThat(broker.used("messages in memory")).isZero();
         consume(1, 10);
@@ -41,7 +42,7 @@ class FullHeapTest {
     void newObjectsAreRefusedWhileExistingOnesStillWork() {
         assertThat(subscribe(1, "news", "old").code()).isEqualTo(ErrorCode.OK);
         broker.answer(then -> client.closeConsumer(1, 0, then));
-        heap.update(60);
+        heap.update(60 * PERCENT);
 
         assertThat(broker.answer(then -> client.open(QUEUE, "new", then)).text())
                 .contains("limits.maxHeapPercent", "-Xmx");
@@ -50,14 +51,14 @@ class FullHeapTest {
         assertThat(subscribe(4, "news", "old").code()).isEqualTo(ErrorCode.OK);
         assertThat(send(message(true))).isEqualTo(ErrorCode.OK);
 
-        heap.update(59);
+        heap.update(59 * PERCENT);
         assertThat(subscribe(5, "news", "new").code()).isEqualTo(ErrorCode.OK);
     }
 
     @Test
     void aFullBrokerRefusesSendsButRestartsAndDelivers() {
         assertThat(send(message(true))).isEqualTo(ErrorCode.OK);
-        heap.update(70);
+        heap.update(70 * PERCENT);
         assertThat(send(message(true))).isEqualTo(ErrorCode.LIMIT_REACHED);
 
         broker.stop();
@@ -70,7 +71,7 @@ class FullHeapTest {
     @Test
     void creditIsWithheldButEarlierCreditIsHonored() {
         client.session.client().useCredit();
-        heap.update(70);
+        heap.update(70 * PERCENT);
         var request = new CreditRequest(10, 0, 0);
         assertThat(broker.answer(then -> client.session.requestCredit(client.request(then), orders, request))
                         .answer())
@@ -100,9 +101,22 @@ class FullHeapTest {
         assertThat(client.deliveries).hasSize(2);
     }
 
+    @Test
+    void whatConsumersWillNeedCountsInAdvance() {
+        for (int i = 0; i < 600; i++) client.queue("device" + i);
+        measure(0);
+        measure(69);
+        assertThat(heap.isFull()).isTrue();
+
+        for (int i = 0; i < 600; i++) client.consume(1 + i, QUEUE, "device" + i, "", 1, reply -> {});
+        measure(0);
+        measure(69);
+        assertThat(heap.isFull()).isFalse();
+    }
+
     private void measure(int percent) {
-        heap.update(percent);
-        broker.advance(1_000);
+        heap.update(percent * PERCENT);
+        for (int steps = 0; steps < 5; steps++) broker.advance(500);
     }
 
     private byte[] message(boolean persistent) {

@@ -1,0 +1,29 @@
+package org.larchmq.broker.delivery;
+
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+
+/** Estimates the delivery state that is created only when a consumer arrives. The sizes are from class histograms. */
+@NullMarked
+public final class DeliveryMemory {
+    private static final int FEED_BYTES = 2_400;
+    private static final int PRIORITY_BYTES = 1_200;
+
+    public static final int MAX_BYTES_PER_SUBSCRIPTION = FEED_BYTES + Destination.PRIORITIES * PRIORITY_BYTES;
+
+    private DeliveryMemory() {}
+
+    public static long unallocatedBytes(Dispatcher dispatcher, Destination destination) {
+        long bytes = 0;
+        for (Subscription subscription : destination.subscriptions()) {
+            Feed feed = dispatcher.feeds().get(subscription);
+            if (feed == null) bytes += FEED_BYTES;
+            for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
+                if (destination.lane(priority) != null
+                        && (feed == null || !feed.handouts().has(priority))) bytes += PRIORITY_BYTES;
+            }
+        }
+        return bytes;
+    }
+}
