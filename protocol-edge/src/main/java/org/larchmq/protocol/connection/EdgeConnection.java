@@ -11,6 +11,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -136,6 +137,8 @@ public final class EdgeConnection implements ClientConnection, SessionHost {
 
     void start() {
         channel.pipeline().addLast(socket);
+        // a failed write must not discard what such a client sent before it closed its socket
+        if (protocol.carried().allowsOneWayClients()) channel.config().setAutoClose(false);
         KeepAlive.enable(channel, endpoint.settings().heartbeatMillis());
         if (!endpoint.opened(this)) {
             startOverLimit();
@@ -584,6 +587,7 @@ public final class EdgeConnection implements ClientConnection, SessionHost {
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ChannelOutputShutdownEvent) input.readToEnd();
             if (!(event instanceof TlsGate.WithoutTls plain)) return;
             String what = requireNonNullElse(ProtocolDetector.byPrefix(plain.firstFourBytes()), "a connection");
             fatal(
@@ -743,8 +747,10 @@ public final class EdgeConnection implements ClientConnection, SessionHost {
         });
     }
 
+    /** Reads on until the peer closes, because a reset would discard the output that the kernel has yet to send. */
     static void closeWhenFlushed(Channel channel) {
-        afterLastWrite(channel, ChannelFutureListener.CLOSE);
+        channel.config().setAutoRead(true);
+        afterLastWrite(channel, new HalfClose());
     }
 
     private static void afterLastWrite(Channel channel, ChannelFutureListener end) {

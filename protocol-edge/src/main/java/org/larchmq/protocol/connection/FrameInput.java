@@ -30,6 +30,7 @@ final class FrameInput {
     private int reservedBytes;
     private int pauses;
     private boolean awaitsTurn;
+    private boolean readsToEnd;
     private long lastReadNanos = System.nanoTime();
 
     /** @param turn calls {@link #read} when it is the connection's turn */
@@ -85,7 +86,7 @@ final class FrameInput {
             if (!isPaused()) patience.partArrived(lastReadNanos);
         }
         // a pause stops the socket only once bytes pile up, which spares short pauses two system calls
-        channel.config().setAutoRead(left == 0 || !isPaused());
+        channel.config().setAutoRead(readsToEnd || left == 0 || !isPaused());
     }
 
     private static @Nullable ByteBuf releaseIfEmpty(@Nullable ByteBuf bytes) {
@@ -133,6 +134,12 @@ final class FrameInput {
         if (payload.isReadable()) addPayload(payload);
         else payload.release();
         return true;
+    }
+
+    /** Empties a broken socket even during a pause, which its receive buffer bounds. The end of its input then closes it. */
+    void readToEnd() {
+        readsToEnd = true;
+        channel.config().setAutoRead(true);
     }
 
     boolean isWaiting() {

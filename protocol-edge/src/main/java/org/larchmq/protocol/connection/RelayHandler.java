@@ -84,7 +84,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter implements Protoco
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
         client.channel().writeAndFlush(bytes);
-        if (client.channel().isActive() && !client.isWritable())
+        if (client.isOpen() && client.channel().isActive() && !client.isWritable())
             context.channel().config().setAutoRead(false);
     }
 

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.protocol.connection.ClientProtocol;
 import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.mqtt.session.Services;
 import org.larchmq.protocol.mqtt.session.Session;
@@ -18,6 +20,7 @@ import org.larchmq.protocol.mqtt.session.Session;
 public final class MqttTestBroker implements AutoCloseable {
     private final BrokerSettings settings;
     private MqttSettings mqtt;
+    private final UnaryOperator<ClientProtocol> decorator;
     private MqttProtocol protocol;
     private Broker broker;
 
@@ -26,6 +29,11 @@ public final class MqttTestBroker implements AutoCloseable {
     }
 
     public MqttTestBroker(BrokerSettings settings, MqttSettings mqtt) {
+        this(settings, mqtt, UnaryOperator.identity());
+    }
+
+    MqttTestBroker(BrokerSettings settings, MqttSettings mqtt, UnaryOperator<ClientProtocol> decorator) {
+        this.decorator = decorator;
         this.settings = settings;
         this.mqtt = mqtt;
         start();
@@ -39,7 +47,10 @@ public final class MqttTestBroker implements AutoCloseable {
         protocol = new MqttProtocol(mqtt);
         try {
             broker = Broker.start(
-                    settings, Optional.empty(), List.of(new ProtocolPort(protocol, "mqtt.port", 0, false)), port -> {});
+                    settings,
+                    Optional.empty(),
+                    List.of(new ProtocolPort(decorator.apply(protocol), "mqtt.port", 0, false)),
+                    port -> {});
         } catch (Exception e) {
             throw new AssertionError(e);
         }
