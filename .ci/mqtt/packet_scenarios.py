@@ -258,6 +258,52 @@ def unsubscribe_with_a_message_in_flight(name, version):
     expect(session(version, name, True).subscribe(name).rest(name), [])
 
 
+@scenario(*ACKNOWLEDGED_QOS)
+def unanswered_delivery_outlasts_unsubscribe_and_the_connection(name, version, qos):
+    client = session(version, name, False).subscribe(name, qos)
+    client.publish(name, b"held", qos=qos)
+    held = client.next("PUBLISH")
+    client.unsubscribe(name)
+    client.publish(name, b"missed")
+    client.disconnect()
+    client = session(version, name, True)
+    repeated = client.receive()
+    expect((repeated.payload, repeated.id, client.subscribe(name).rest(name)), (b"held", held.id, []))
+
+
+@scenario(V3, V5)
+def qos_0_follows_qos_1(name, version):
+    panel, device = session(version, name, False).subscribe(f"{name}/#"), Client(version)
+    for _ in range(5):
+        device.send(publish(version, name, b"opening", 1) + publish(version, name, b"open", 0))
+        expect(panel.take(2), [b"opening", b"open"])
+
+
+@scenario(3, 0x83)
+def mqtt_3_1_resumes_without_a_flag_and_repeats_packets(name, level):
+    session(V3, name, False).subscribe(name).disconnect()
+    Client(V3).publish(name, b"tea")
+    client = Connection(V3)
+    connack = client.ask(connect(level, name, clean=False, protocol="MQIsdp"), "CONNACK")
+    expect((connack.code, connack.session_present, client.next("PUBLISH").payload), (0, False, b"tea"))
+    expect(client.ask(b"\x8a" + subscribe(V3, {name: 1})[1:], "SUBACK").codes, b"\1")
+
+
+@scenario()
+def bridge_reports_its_state(name):
+    state, bridge = f"$SYS/broker/connection/{name}/state", Connection(V3)
+    expect(bridge.ask(connect(0x84, name, clean=False, will=will(state, retain=True)), "CONNACK").code, 0)
+    bridge.ask(publish(V3, state, b"1", retain=True), "PUBACK")
+
+
+@scenario()
+def hub_with_3000_filters(name):
+    hub = Client(V3)
+    expect(hub.ask(subscribe(V3, {f"{name}/{i}/+": 1 for i in range(3000)}), "SUBACK").codes, b"\1" * 3000)
+    expect(hub.rest(f"{name}/2999/state"), [])
+    hub.disconnect()
+
+
 @scenario()
 def each_copy_has_the_id_of_its_subscription(name):
     client = Client(V5).subscribe(name, subscription_id=2).subscribe(f"{name}/#", subscription_id=3)

@@ -112,8 +112,14 @@ def unknown_protocol_level(name):
 
 
 @scenario()
-def mqtt_3_1(name):
-    expect(connack_code(V3, connect(3, name, protocol="MQIsdp")), differs("MQTT 3.1", mosquitto=0, larchmq=1))
+def mqtt_3_1_needs_a_client_id(name):
+    expect(connack_code(V3, connect(3, protocol="MQIsdp")), 2)
+
+
+@scenario()
+def user_name_without_a_password(name):
+    request = frame("CONNECT", sized("MQTT") + b"\4\x82\0\0" + sized(name) + sized("shop"))
+    expect(connack_code(V3, request), differs("A user name without a password", mosquitto=5, larchmq=0))
 
 
 @scenario()

@@ -8,7 +8,7 @@ from packets import V5
 from raw_client import Client
 from runner import ADDRESS as PORT, TIMEOUT_SECONDS, differs, expect, main, scenario
 
-VERSIONS = "311", "5"
+VERSIONS = "31", "311", "5"
 
 
 def tool(command: str, warning: str = "", **options) -> str:

@@ -33,6 +33,7 @@ final class MqttHandler implements ProtocolHandler {
     private int keepAliveSeconds;
     private long lastPacketNanos;
     private long handledPackets;
+    private boolean isSubscribeFollowing;
     private boolean isEvicted;
     private boolean isInterrupted;
 
@@ -50,7 +51,9 @@ final class MqttHandler implements ProtocolHandler {
     @Override
     public int frameBytes(ByteBuf in) {
         try {
-            return decoder.frameBytes(in);
+            int bytes = decoder.frameBytes(in);
+            isSubscribeFollowing = decoder.hasTwoSubscribes(in, bytes);
+            return bytes;
         } catch (MqttException e) {
             fail(e);
             return 0;
@@ -69,7 +72,7 @@ final class MqttHandler implements ProtocolHandler {
                 handshake = new Handshake(this, connection, out, service, connect);
                 handshake.start();
             } else if (!(wasScanned && packet instanceof Packet.Ping)) {
-                requireNonNull(client).handle(packet);
+                requireNonNull(client).handle(packet, isSubscribeFollowing);
             }
         } catch (MqttException e) {
             fail(e);

@@ -79,6 +79,12 @@ public final class MqttTestBroker implements AutoCloseable {
         return broker.inspection().administrator().orElseThrow();
     }
 
+    long logPosition() {
+        var leadership = services().leadership();
+        return CompletableFuture.supplyAsync(leadership.door()::position, leadership::execute)
+                .join();
+    }
+
     Services services() {
         return protocol.service().services();
     }

@@ -326,4 +326,30 @@ class SessionTest extends MqttFixture {
             }
         }
     }
+
+    @Test
+    void aHubsPipelinedSubscriptionsShareTheWritesOfItsRecord() {
+        MqttTestClient hub = resume();
+        String prefix = name + "/" + "x".repeat(100);
+        hub.expectSuccess(
+                MqttTestPacket.Type.SUBACK,
+                hub.writeSubscribe(
+                        IntStream.range(100, 210).mapToObj(i -> prefix + i).toList(), 1));
+        long before = broker.logPosition();
+        var packets = new MqttTestBytes();
+        for (int id = 1; id <= 50; id++)
+            packets.raw(new MqttTestBytes()
+                    .u16(id)
+                    .u8(0)
+                    .text(name + "/" + id)
+                    .u8(id % 3)
+                    .packet(0x82));
+        hub.writeRaw(packets.bytes());
+        for (int id = 1; id <= 50; id++)
+            assertThat(hub.expectSuccess(MqttTestPacket.Type.SUBACK, id).reason())
+                    .isEqualTo(id % 3);
+        assertThat(broker.logPosition() - before)
+                .as("bytes in the log, with a record of 15 kB")
+                .isLessThan(200_000);
+    }
 }

@@ -67,7 +67,7 @@ public final class ConnectedClient {
         else runAlone(done -> context.later(() -> subscriptions.deleteCompleted(done)));
     }
 
-    public void handle(Packet packet) {
+    public void handle(Packet packet, boolean isSubscribeFollowing) {
         // clients send PUBLISH without waiting for CONNACK, so it does not show that they have read it
         if (context.session().hasGap() && !(packet instanceof Packet.Publish))
             context.session().gapReported();
@@ -77,7 +77,8 @@ public final class ConnectedClient {
             if (ack.type() == PacketType.PUBREL) publications.release(ack.packetId());
             else deliveries.answered(ack);
         } else if (packet instanceof Packet.Subscribe subscribe) {
-            runAlone(done -> subscriptions.subscribe(subscribe, done));
+            boolean hasRoom = subscriptions.gather(subscribe);
+            if (!hasRoom || !isSubscribeFollowing) runAlone(subscriptions::subscribeGathered);
         } else if (packet instanceof Packet.Unsubscribe unsubscribe) {
             runAlone(done -> subscriptions.unsubscribe(unsubscribe, done));
         } else if (packet instanceof Packet.Disconnect disconnect) {

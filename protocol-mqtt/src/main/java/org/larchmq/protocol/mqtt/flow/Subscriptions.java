@@ -36,8 +36,10 @@ final class Subscriptions implements Subscription.Listener {
     private static final int ATTEMPTS_WHILE_DELETING = 150;
 
     private static final long RETRY_MILLIS = 100;
-    /** Beyond this, one write of the record covers the replays that complete within {@link #RETRY_MILLIS}. */
+    /** Each change rewrites the whole record, so a session with more filters combines its changes. */
     private static final int FEW_FILTERS = 100;
+
+    private static final int MAX_GATHERED_PACKETS = 256;
 
     private final FlowContext context;
     private final Session session;
@@ -46,6 +48,7 @@ final class Subscriptions implements Subscription.Listener {
     /** The filters of interrupted SUBSCRIBE packets that need a shard which was down at CONNECT. */
     private final Set<SessionFilter> postponed = new LinkedHashSet<>(0);
 
+    private final List<Packet.Subscribe> gathered = new ArrayList<>(0);
     private final Runnable deletionDue;
     private boolean isSaveScheduled;
 
@@ -256,19 +259,29 @@ final class Subscriptions implements Subscription.Listener {
         }
     }
 
-    /** A replay tells earlier values from later ones by their time, so a SUBSCRIBE does not share a millisecond with an earlier one. */
-    void subscribe(Packet.Subscribe packet, Runnable done) {
-        if (context.services().retainedWrites().lastMillis() == context.edge().timeMillis())
-            context.connection().schedule(() -> subscribeNow(packet, done), 1);
-        else subscribeNow(packet, done);
+    /** Queues a packet for {@link #subscribeGathered}, and returns whether it is worth waiting for the next one. */
+    boolean gather(Packet.Subscribe packet) {
+        gathered.add(packet);
+        return open.size() > FEW_FILTERS
+                && packet.filters().size() < FEW_FILTERS
+                && gathered.size() < MAX_GATHERED_PACKETS;
     }
 
-    private void subscribeNow(Packet.Subscribe packet, Runnable done) {
-        List<Request> requests = packet.filters().stream()
-                .map(wanted -> new Request(
-                        wanted, packet.subscriptionId(), context.edge().timeMillis()))
-                .toList();
-        Steps.each(requests, this::prepare, prepared -> listAndCreate(packet, requests, done));
+    /** A replay tells earlier values from later ones by their time, so a SUBSCRIBE does not share a millisecond with an earlier one. */
+    void subscribeGathered(Runnable done) {
+        if (context.services().retainedWrites().lastMillis() == context.edge().timeMillis())
+            context.connection().schedule(() -> subscribeNow(done), 1);
+        else subscribeNow(done);
+    }
+
+    private void subscribeNow(Runnable done) {
+        long nowMillis = context.edge().timeMillis();
+        List<Request> requests = new ArrayList<>();
+        for (Packet.Subscribe packet : gathered) {
+            for (Packet.Filter wanted : packet.filters())
+                requests.add(new Request(wanted, packet.subscriptionId(), nowMillis));
+        }
+        Steps.each(requests, this::prepare, prepared -> listAndCreate(requests, done));
     }
 
     /** Deals with a subscription that is left over from earlier. */
@@ -294,25 +307,33 @@ final class Subscriptions implements Subscription.Listener {
         }
     }
 
-    private void listAndCreate(Packet.Subscribe packet, List<Request> requests, Runnable done) {
+    private void listAndCreate(List<Request> requests, Runnable done) {
         for (Request request : requests) {
             if (!(request.answer instanceof Answer.Refused)) request.answer = Steps.attempt(() -> list(request));
         }
         if (Steps.attempt(session::save) instanceof Answer.Refused why)
             requests.forEach(request -> request.answer = why);
-        Runnable create = () -> Steps.each(requests, this::subscribe, subscribed -> conclude(packet, requests, done));
+        Runnable create = () -> Steps.each(requests, this::subscribe, subscribed -> conclude(requests, done));
         if (context.mustAwaitRecords()) context.whenDurable(create);
         else create.run();
     }
 
-    private void conclude(Packet.Subscribe packet, List<Request> requests, Runnable done) {
+    private void conclude(List<Request> requests, Runnable done) {
         List<SessionFilter> refused = session.filters().stream()
                 .filter(filter -> filter.state() == State.CREATING && !postponed.contains(filter))
                 .toList();
         Steps.each(refused, this::delete, deleted -> {
             session.save();
             context.whenDurable(() -> {
-                answer(packet, requests);
+                int from = 0;
+                for (Packet.Subscribe packet : gathered) {
+                    answer(
+                            packet,
+                            requests.subList(from, from + packet.filters().size()));
+                    from += packet.filters().size();
+                }
+                gathered.clear();
+                open.values().forEach(Subscription::start);
                 done.run();
             });
         });
@@ -366,7 +387,6 @@ final class Subscriptions implements Subscription.Listener {
                         packet.packetId(),
                         requests.stream().map(Request::reason).toList(),
                         first == null ? null : first.why());
-        open.values().forEach(Subscription::start);
     }
 
     @Override

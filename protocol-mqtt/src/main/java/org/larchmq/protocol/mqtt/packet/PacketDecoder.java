@@ -124,6 +124,21 @@ public final class PacketDecoder {
         throw new MqttException(ReasonCode.MALFORMED_PACKET, type + " has a length of more than four bytes");
     }
 
+    /** Whether the next packet, which has this size, is a SUBSCRIBE and another whole one follows it. */
+    public boolean hasTwoSubscribes(ByteBuf in, int firstBytes) {
+        int subscribe = PacketType.SUBSCRIBE.firstByte();
+        if (in.readableBytes() <= firstBytes
+                || in.getUnsignedByte(in.readerIndex()) != subscribe
+                || in.getUnsignedByte(in.readerIndex() + firstBytes) != subscribe) return false;
+        ByteBuf rest = in.duplicate().skipBytes(firstBytes);
+        try {
+            int bytes = frameBytes(rest);
+            return bytes > 0 && rest.isReadable(bytes);
+        } catch (MqttException refusedInItsTurn) {
+            return false;
+        }
+    }
+
     private boolean readVersion(ByteBuf in, int at, int remaining) {
         int arrived = in.writerIndex() - at;
         String name = arrived >= 2 && in.getShort(at) == NAME_IN_3_1.length() ? NAME_IN_3_1 : NAME;
