@@ -19,9 +19,7 @@ final class MqttListeners {
         plan.remarks()
                 .add(
                         "mqtt.maxQueued is none, so that an absent MQTT client keeps all its messages. Set a number to drop the oldest instead.");
-        plan.remarks()
-                .add(
-                        "MQTT sessions and retained messages are not migrated, and MQTT 3.1 is not served; see docs/migrate/configuration.md.");
+        plan.remarks().add("MQTT sessions and retained messages are not migrated; see docs/migrate/configuration.md.");
         if (plan.product() == Product.ARTEMIS)
             plan.remarks()
                     .add(
