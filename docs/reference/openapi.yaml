@@ -4703,6 +4703,108 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+  /api/v1/user/block:
+    post:
+      operationId: user.block
+      summary: Refuse a device or other external user, and close its connections.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - user
+              properties:
+                user:
+                  description: The name of the user.
+                  type: string
+                  maxLength: 8192
+  /api/v1/user/unblock:
+    post:
+      operationId: user.unblock
+      summary: Admit a blocked user again.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - user
+              properties:
+                user:
+                  description: The name of the user.
+                  type: string
+                  maxLength: 8192
+  /api/v1/user/blocked:
+    get:
+      operationId: user.blocked
+      summary: List the blocked users.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/BlockedUser'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Page cursor: the ''next'' value of the previous page.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Maximum items per page.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
   /api/v1/role/list:
     get:
       operationId: role.list
@@ -4983,7 +5085,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Test an external user in this group: ldap:DN or oidc:GROUP.'
+          description: 'Test an external user in this group: ldap:DN, oidc:GROUP or ca:SUBJECT.'
+          type: string
+          maxLength: 8192
+      - name: clientId
+        in: query
+        required: false
+        schema:
+          description: The client's ID; by default the user's name.
           type: string
           maxLength: 8192
   /api/v1/audit:
@@ -5059,7 +5168,7 @@ paths:
   /api/v1/role/bind:
     post:
       operationId: role.bind
-      summary: Give a role to the members of an LDAP or OIDC group.
+      summary: Give a role to the members of an LDAP or OIDC group, or to the certificates of a CA.
       responses:
         '200':
           description: Done.
@@ -5086,13 +5195,13 @@ paths:
                   type: string
                   maxLength: 8192
                 group:
-                  description: The group, as ldap:DN or oidc:GROUP.
+                  description: The group, as ldap:DN, oidc:GROUP or ca:SUBJECT.
                   type: string
                   maxLength: 8192
   /api/v1/role/unbind:
     post:
       operationId: role.unbind
-      summary: Take a role away from an LDAP or OIDC group.
+      summary: Take a role away from a group or CA.
       responses:
         '200':
           description: Done.
@@ -5119,7 +5228,7 @@ paths:
                   type: string
                   maxLength: 8192
                 group:
-                  description: The group, as ldap:DN or oidc:GROUP.
+                  description: The group, as ldap:DN, oidc:GROUP or ca:SUBJECT.
                   type: string
                   maxLength: 8192
   /api/v1/login/test:
@@ -5412,6 +5521,14 @@ components:
           type: string
         hasUnreadable:
           type: boolean
+    BlockedUser:
+      type: object
+      additionalProperties: false
+      required:
+      - user
+      properties:
+        user:
+          type: string
     BodyPart:
       type: object
       additionalProperties: false
@@ -6389,6 +6506,7 @@ components:
           - local
           - ldap
           - oidc
+          - ca
         subject:
           type: string
         groups:

@@ -406,8 +406,12 @@ security:
   ## over TLS or loopback. With security.ldap, PLAIN comes first.
   # mechanisms: SCRAM-SHA-256,PLAIN
 
-  ## Quotas of each LDAP or OIDC user, such as connections=20. none: no quotas.
+  ## Quotas of each LDAP, OIDC or CA user, such as connections=20. none: no quotas.
   # externalLimits: none
+
+  ## Sets JMSXUserID in every new message to its authenticated sender, whatever the sender has put
+  ## there.
+  # populateUserId: false
 
   ## Audit log of logins, denied requests, changes and message inspection, relative to the data
   ## directory.

@@ -111,7 +111,11 @@ public final class CurrentTls {
                 var trust = trustManagers(now);
                 trust[0] = new CheckedTrust((X509ExtendedTrustManager) trust[0], peers, shown);
                 context.init(own == null ? null : keyManagers(own), trust, null);
-                candidate = new Tls(context, shown, own == null ? null : own.firstToExpire());
+                candidate = new Tls(
+                        context,
+                        shown,
+                        own == null ? null : own.firstToExpire(),
+                        List.of(((CheckedTrust) trust[0]).getAcceptedIssuers()));
             } catch (GeneralSecurityException | IOException e) {
                 throw new TlsException("TLS cannot be used: " + e.getMessage(), e);
             }

@@ -1,6 +1,7 @@
 package org.larchmq.tls;
 
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -8,5 +9,10 @@ import javax.net.ssl.SSLContext;
  *
  * @param certificate   own certificate; null for none
  * @param firstToExpire the own certificate, or a signer in its file that expires earlier; null for none
+ * @param trusted the trust anchors
  */
-public record Tls(SSLContext context, X509Certificate certificate, X509Certificate firstToExpire) {}
+public record Tls(
+        SSLContext context,
+        X509Certificate certificate,
+        X509Certificate firstToExpire,
+        List<X509Certificate> trusted) {}

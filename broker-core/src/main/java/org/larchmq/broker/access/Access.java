@@ -19,6 +19,11 @@ public interface Access extends RuleStore {
 
     Audit audit();
 
+    /** Whether messages get the name of their sender in JMSXUserID. It is fixed while the broker runs. */
+    default boolean populatesUserId() {
+        return false;
+    }
+
     /** Returns the limits of each external user. They are fixed while the broker runs. */
     default Map<UserLimit, Long> externalLimits() {
         return Map.of();

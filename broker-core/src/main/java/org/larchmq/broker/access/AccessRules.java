@@ -36,14 +36,16 @@ public final class AccessRules {
     private final Map<String, User> byAccessKey = new TreeMap<>();
     private final Set<String> foldedUserNames = new HashSet<>();
     private final BindingIndex bindings;
+    private final BlockList blocked;
 
-    private AccessRules(Map<String, User> users, Map<String, Role> roles) {
+    private AccessRules(Map<String, User> users, Map<String, Role> roles, BlockList blocked) {
         if (users.size() > MAX_USERS || roles.size() > MAX_ROLES) {
             throw new IllegalArgumentException(
                     "a broker has at most " + MAX_USERS + " users and " + MAX_ROLES + " roles; remove some first");
         }
         this.users = users;
         this.roles = roles;
+        this.blocked = blocked;
         this.bindings = new BindingIndex(roles.values());
         for (User user : users.values()) {
             foldedUserNames.add(AccessNames.fold(user.name()));
@@ -57,6 +59,10 @@ public final class AccessRules {
 
     /** Makes rules of users and roles, and adds the built-in roles that are missing. */
     public static AccessRules of(Collection<User> users, Collection<Role> roles) {
+        return of(users, roles, BlockList.EMPTY);
+    }
+
+    public static AccessRules of(Collection<User> users, Collection<Role> roles, BlockList blocked) {
         Map<String, Role> allRoles = new TreeMap<>();
         for (String name : List.of(Role.EVERYBODY, Role.LOOPBACK, "viewer", "operator", "admin")) {
             allRoles.put(name, new Role(name, List.of()));
@@ -64,7 +70,7 @@ public final class AccessRules {
         for (Role role : roles) allRoles.put(role.name(), role);
         Map<String, User> allUsers = new TreeMap<>();
         for (User user : users) allUsers.put(user.name(), user);
-        AccessRules rules = new AccessRules(allUsers, allRoles);
+        AccessRules rules = new AccessRules(allUsers, allRoles, blocked);
         for (User user : users) rules.checkRoles(user);
         return rules;
     }
@@ -77,6 +83,10 @@ public final class AccessRules {
     /** Returns the roles, sorted by name. */
     public Collection<Role> roles() {
         return Collections.unmodifiableCollection(roles.values());
+    }
+
+    public BlockList blocked() {
+        return blocked;
     }
 
     public Optional<User> findUserByAccessKey(String id) {
@@ -126,6 +136,12 @@ public final class AccessRules {
     public Optional<String> refusalOf(Identity identity) {
         if (!identity.isExternal() || !givenRoles(identity).isEmpty()) return Optional.empty();
         String who = identity.source().name() + " user '" + identity.user() + "'";
+        if (blocked.contains(identity.user()))
+            return Optional.of(who + " is blocked; an administrator can lift that with `larchmq user unblock`");
+        if (identity.source() == Identity.Source.CA && !isLocalName(identity.user())) {
+            return Optional.of("no role is bound to the CA of user '" + identity.user()
+                    + "'; an administrator can bind one with `larchmq role bind ROLE ca:SUBJECT`");
+        }
         if (identity.groups().isEmpty() && !isLocalName(identity.user())) {
             return Optional.of(
                     who + " is in no group that is bound to a role, and the broker sees no other group either;"
@@ -192,6 +208,9 @@ public final class AccessRules {
                     : " (the grant must name it, or cover all topics)";
         if (!caller.nameInPatterns().equals(caller.user()))
             target += " (${user} stands for '" + caller.nameInPatterns() + "')";
+        if (!caller.clientId().equals(caller.user())
+                && patterns(caller, permission).stream().anyMatch(NamePattern::needsUserAsClientId))
+            target += " (${clientid} applies only if the client ID is the user's name)";
         // a client chooses the name, so it must not get into a command that somebody may paste into a shell
         String pattern = kind.isTemporary() ? "'" + NamePattern.TEMPORARY + "'" : "PATTERN";
         return new Ruling(
@@ -219,19 +238,33 @@ public final class AccessRules {
         return false;
     }
 
+    /** Whether a role that was given to the user has a pattern that {@link NamePattern#needsUserAsClientId}. */
+    boolean expectsUserAsClientId(Identity identity) {
+        return givenRoles(identity).stream()
+                .flatMap(name -> roles.get(name).grants().stream())
+                .anyMatch(grant -> grant.pattern().needsUserAsClientId());
+    }
+
     private record Match(Role role, Grant grant) {}
+
+    private boolean matches(NamePattern granted, Caller caller, DestinationKind kind, String name) {
+        if (!granted.hasPlaceholder()) return granted.matches(kind, name, "");
+        String clientId = granted.hasClientId() ? PlaceholderWords.of(caller.clientId()) : "";
+        return granted.matches(kind, name, caller.nameInPatterns(), clientId)
+                || granted.matches(kind, name, PlaceholderWords.former(caller.identity(), kind, users::containsKey));
+    }
 
     private Match match(Caller caller, Permission permission, DestinationKind kind, String name) {
         if (!isPattern(permission, kind, name)) return matchLiteral(caller, permission, kind, name);
         return match(
                 caller,
                 permission,
-                granted -> Wildcards.isCoveredBy(name, topic -> granted.matches(kind, topic, caller.nameInPatterns())));
+                granted -> Wildcards.isCoveredBy(name, topic -> matches(granted, caller, kind, topic)));
     }
 
     /** A group's topics hold messages of any topic, so a pattern that happens to match their names does not open them. */
     private Match matchLiteral(Caller caller, Permission permission, DestinationKind kind, String name) {
-        Predicate<NamePattern> matches = granted -> granted.matches(kind, name, caller.nameInPatterns());
+        Predicate<NamePattern> matches = granted -> matches(granted, caller, kind, name);
         if (!readsGroupTopic(permission, kind, name)) return match(caller, permission, matches);
         Match everywhere = match(caller, permission, kind, Wildcards.ZERO_OR_MORE);
         if (everywhere != null || GroupTopicNames.isRetry(name)) return everywhere;
@@ -277,7 +310,8 @@ public final class AccessRules {
     }
 
     private Set<String> givenRoles(Identity identity) {
-        if (identity.isExternal()) return isLocalName(identity.user()) ? Set.of() : boundRoles(identity);
+        if (identity.isExternal())
+            return isLocalName(identity.user()) || blocked.contains(identity.user()) ? Set.of() : boundRoles(identity);
         User user = users.get(identity.user());
         return user == null ? Set.of() : user.roles();
     }
@@ -286,11 +320,15 @@ public final class AccessRules {
 
     /** Changes a user, who is added first when missing. */
     public AccessRules withUser(String name, UnaryOperator<User> change) {
+        if (blocked.contains(name)) {
+            throw new IllegalArgumentException(
+                    "the name '" + name + "' is blocked; lift that first with `larchmq user unblock`");
+        }
         User user = change.apply(users.getOrDefault(name, User.named(name)));
         checkRoles(user);
         Map<String, User> changed = new TreeMap<>(users);
         changed.put(user.name(), user);
-        return new AccessRules(changed, roles);
+        return new AccessRules(changed, roles, blocked);
     }
 
     private void checkRoles(User user) {
@@ -305,7 +343,25 @@ public final class AccessRules {
     public AccessRules withoutUser(String name) {
         Map<String, User> changed = new TreeMap<>(users);
         changed.remove(user(name).name());
-        return new AccessRules(changed, roles);
+        return new AccessRules(changed, roles, blocked);
+    }
+
+    /** Refuses the external user of this name, whatever its certificate or groups. */
+    public AccessRules block(String name) {
+        checkBlockable(name);
+        return new AccessRules(users, roles, blocked.with(name));
+    }
+
+    /** @throws IllegalArgumentException for the name of a local user, on whom a block would have no effect */
+    public void checkBlockable(String name) {
+        if (isLocalName(name)) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' is a local user; remove it with `larchmq user remove`, and then block its name");
+        }
+    }
+
+    public AccessRules unblock(String name) {
+        return new AccessRules(users, roles, blocked.without(name));
     }
 
     /** Adds a role without grants, unless it exists. */
@@ -332,7 +388,7 @@ public final class AccessRules {
         }
         Map<String, Role> changed = new TreeMap<>(roles);
         changed.remove(name);
-        return new AccessRules(users, changed);
+        return new AccessRules(users, changed, blocked);
     }
 
     public AccessRules grant(String role, Grant grant) {
@@ -355,16 +411,19 @@ public final class AccessRules {
     private AccessRules with(Role role) {
         Map<String, Role> changed = new TreeMap<>(roles);
         changed.put(role.name(), role);
-        return new AccessRules(users, changed);
+        return new AccessRules(users, changed, blocked);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof AccessRules rules && users.equals(rules.users) && roles.equals(rules.roles);
+        return other instanceof AccessRules rules
+                && users.equals(rules.users)
+                && roles.equals(rules.roles)
+                && blocked.equals(rules.blocked);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(users, roles);
+        return Objects.hash(users, roles, blocked);
     }
 }

@@ -20,11 +20,12 @@ record Binding(Identity.Source source, String group) {
             throw new IllegalArgumentException(
                     "a binding must not contain control characters or invisible characters; remove them");
         }
-        for (Identity.Source source : List.of(Identity.Source.LDAP, Identity.Source.OIDC)) {
+        for (Identity.Source source : List.of(Identity.Source.LDAP, Identity.Source.OIDC, Identity.Source.CA)) {
             String prefix = source + ":";
             if (text.startsWith(prefix) && !text.substring(prefix.length()).isBlank())
                 return new Binding(source, text.substring(prefix.length()));
         }
-        throw new IllegalArgumentException("'" + text + "' is not a binding; write ldap:GROUP_DN or oidc:GROUP");
+        throw new IllegalArgumentException(
+                "'" + text + "' is not a binding; write ldap:GROUP_DN, oidc:GROUP or ca:SUBJECT");
     }
 }

@@ -11,8 +11,9 @@ import org.larchmq.message.ByteWriter;
  * @param via        how it comes: tcp, tls, http or https
  * @param isLoopback whether the role {@link Role#LOOPBACK} applies to a local user. It never does over HTTP, where proxies and browsers make
  *                   strangers look local
+ * @param clientId   the ID that the client has chosen, which proves nothing; empty for none. It is not {@linkplain #encode encoded}
  */
-public record Caller(Identity identity, String address, String via, boolean isLoopback) {
+public record Caller(Identity identity, String address, String via, boolean isLoopback, String clientId) {
     /** The user name of whoever has proved that they can read the data directory. They may do everything. */
     public static final String OWNER = "$local";
 
@@ -20,6 +21,10 @@ public record Caller(Identity identity, String address, String via, boolean isLo
     public static final Caller BROKER = new Caller(OWNER, "", "broker", false);
 
     private static final String ABSENT = "deferred";
+
+    public Caller(Identity identity, String address, String via, boolean isLoopback) {
+        this(identity, address, via, isLoopback, "");
+    }
 
     /** A local user, or an anonymous client if the name is empty. */
     public Caller(String user, String address, String via, boolean isLoopback) {
@@ -31,17 +36,18 @@ public record Caller(Identity identity, String address, String via, boolean isLo
         return identity.user();
     }
 
-    /**
-     * Returns what <code>${user}</code> stands for. An external name is escaped to a single word: the administrator does not
-     * choose it, and {@code ann} and {@code ann.lee} must not reach each other's destinations.
-     */
+    /** Returns the word that <code>${user}</code> stands for. */
     public String nameInPatterns() {
-        return identity.isExternal() ? user().replace("%", "%25").replace(".", "%2E") : user();
+        return PlaceholderWords.of(user());
+    }
+
+    public Caller withClientId(String chosen) {
+        return chosen.equals(clientId) ? this : new Caller(identity, address, via, isLoopback, chosen);
     }
 
     /** Returns a caller with the same origin and another identity. */
     public Caller as(Identity other) {
-        return new Caller(other, address, via, isLoopback);
+        return new Caller(other, address, via, isLoopback, clientId);
     }
 
     /** Names the user in a sentence. */
@@ -56,7 +62,7 @@ public record Caller(Identity identity, String address, String via, boolean isLo
 
     /** False for clients that have logged in as {@link #OWNER}. */
     public boolean isBroker() {
-        return equals(BROKER);
+        return withClientId("").equals(BROKER);
     }
 
     /** Whether the broker has opened the session, for itself or for an {@link #absent} user. */

@@ -32,7 +32,9 @@ public record Identity(String user, Source source, String subject, Set<String> g
     public enum Source {
         LOCAL,
         LDAP,
-        OIDC;
+        OIDC,
+        /** A certificate authority. The groups are the trusted CAs to which the certificate chains. */
+        CA;
 
         @Override
         public String toString() {

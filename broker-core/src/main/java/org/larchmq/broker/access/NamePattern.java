@@ -11,6 +11,9 @@ import org.larchmq.message.ProtocolException;
  * <code>${user}</code> for the user's name as literal text. {@code queue://} or {@code
  * topic://} in front restricts the kind. Temporary destinations match {@code #} and {@code temporary://#} only.
  *
+ * <p><code>${clientid}</code> stands for the client ID. A client chooses that itself, so it counts only if it is the user's name, or if
+ * an earlier word is <code>${user}</code>.
+ *
  * <p>A word can be empty, as in {@code orders.}. The strict wildcards {@code *!} and {@code #!} match no empty word.
  *
  * <p>Matching reads the name once and never backtracks. Immutable.
@@ -21,6 +24,7 @@ public final class NamePattern {
 
     private static final String QUEUE = "queue://", TOPIC = "topic://";
     private static final String ONE_WORD = "*", REST = "#", USER = "${user}";
+    private static final String CLIENT_ID = "${clientid}";
     private static final String STRICT_WORD = "*!", STRICT_REST = "#!";
 
     private final String text;
@@ -64,7 +68,8 @@ public final class NamePattern {
         if (word.contains(ONE_WORD) && word.length() > 1) {
             throw wrong("has '*' inside a word; make it a whole word, as in orders.*");
         }
-        if (word.replace(USER, "_").contains("${")) throw wrong("has an unknown variable; use " + USER);
+        if (word.replace(USER, "_").replace(CLIENT_ID, "_").contains("${"))
+            throw wrong("has an unknown variable; use " + USER + " or " + CLIENT_ID);
     }
 
     private IllegalArgumentException wrong(String why) {
@@ -81,6 +86,24 @@ public final class NamePattern {
         return Stream.of(words).anyMatch(word -> word.equals(STRICT_WORD) || word.equals(STRICT_REST));
     }
 
+    boolean hasPlaceholder() {
+        return text.contains(USER) || hasClientId();
+    }
+
+    /** Whether it has <code>${clientid}</code>, which only replicas with feature level 4 can parse. */
+    public boolean hasClientId() {
+        return text.contains(CLIENT_ID);
+    }
+
+    /** Whether it matches only for a client whose ID is its user's name. */
+    public boolean needsUserAsClientId() {
+        for (String word : words) {
+            if (word.equals(USER)) return false;
+            if (word.contains(CLIENT_ID)) return true;
+        }
+        return false;
+    }
+
     /** Whether it matches every destination. */
     public boolean isEverything() {
         return canonicalText.equals(REST);
@@ -88,14 +111,20 @@ public final class NamePattern {
 
     /** @param user empty for an anonymous client, for which <code>${user}</code> matches nothing */
     public boolean matches(DestinationKind kind, String name, String user) {
+        return matches(kind, name, user, "");
+    }
+
+    /** Takes the {@linkplain PlaceholderWords words} for both placeholders. An empty one matches nothing. */
+    boolean matches(DestinationKind kind, String name, String user, String clientId) {
         if (kind.isTemporary()) return isEverything() || text.equals(TEMPORARY);
         if (text.equals(TEMPORARY) || text.startsWith(kind.isTopic() ? QUEUE : TOPIC)) return false;
         if (user.isEmpty() && text.contains(USER)) return false;
+        if (hasClientId() && (clientId.isEmpty() || (needsUserAsClientId() && !clientId.equals(user)))) return false;
         int at = 0; // where the next word begins; past the end when there is none
         for (String word : words) {
             if (word.equals(REST)) return true;
             if (word.equals(STRICT_REST)) return at > name.length() || !hasEmptyWord(name, at);
-            int end = at > name.length() ? -1 : endOf(word, name, at, user);
+            int end = at > name.length() ? -1 : endOf(word, name, at, user, clientId);
             if (end < 0) return false;
             at = end + 1;
         }
@@ -107,13 +136,13 @@ public final class NamePattern {
     }
 
     /** Returns where a word of the pattern ends in the name, -1 when the name has something else there. */
-    private static int endOf(String word, String name, int at, String user) {
+    private static int endOf(String word, String name, int at, String user, String clientId) {
         if (word.equals(ONE_WORD) || word.equals(STRICT_WORD)) {
             int dot = name.indexOf('.', at);
             int end = dot < 0 ? name.length() : dot;
             return end == at && word.equals(STRICT_WORD) ? -1 : end;
         }
-        String literal = word.replace(USER, user);
+        String literal = word.replace(CLIENT_ID, clientId).replace(USER, user);
         int end = at + literal.length();
         return name.startsWith(literal, at) && (end == name.length() || name.charAt(end) == '.') ? end : -1;
     }

@@ -10,7 +10,8 @@ import java.util.TreeSet;
 /**
  * A named list of grants, at most one for each pattern.
  *
- * @param bindings the external groups whose members have the role, as {@code ldap:<normalized DN>} or {@code oidc:<group>}
+ * @param bindings the external groups whose members have the role, as {@code ldap:<normalized DN>}, {@code oidc:<group>} or
+ *     {@code ca:<normalized DN>}
  */
 public record Role(String name, List<Grant> grants, Set<String> bindings) {
     /** The role that every client has. */

@@ -240,11 +240,17 @@ public final class Changes {
 
     /** Sends an encoded message to a destination that exists, within the limits that hold for clients. */
     public CompletableFuture<Answer> send(boolean isTopic, String name, MessageRef message) {
+        return send(isTopic, name, message, Errand.login().caller().user());
+    }
+
+    /** Like {@link #send(boolean, String, MessageRef)}, for the administrator whom the message names as its sender. */
+    public CompletableFuture<Answer> send(boolean isTopic, String name, MessageRef message, String sender) {
         return errand(errand -> {
             ownership.requireOwner(isTopic, name, message);
             Destination destination = Listings.find(state, isTopic, name);
             BrokerSession session = door.open(Errand.login(), errand);
             try {
+                session.client().sendAs(sender);
                 session.followRoutes();
                 session.openRouted(
                         REQUEST,

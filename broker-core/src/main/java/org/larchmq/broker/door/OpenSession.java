@@ -10,6 +10,7 @@ import org.larchmq.broker.consume.SessionSettlements;
 import org.larchmq.broker.find.ClientFinds;
 import org.larchmq.broker.group.SessionGroups;
 import org.larchmq.broker.guard.OpenObject;
+import org.larchmq.broker.guard.SessionStamps;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.position.SessionPositions;
@@ -59,6 +60,7 @@ public final class OpenSession implements BrokerSession {
     private final SendSlices.Share slice;
     private final SessionDestinations destinations;
     private final SessionRoutes routes;
+    private final SessionStamps stamps;
     private final SessionSubscriptions subscriptions;
     private final SessionSends sends;
     private final SessionConsumers consumers;
@@ -82,6 +84,7 @@ public final class OpenSession implements BrokerSession {
         this.slice = cycle.sendSlices().shareOf(client);
         this.destinations = rooms.topology().of(client, rooms.guard().enter(client), cycle);
         this.routes = destinations.routes();
+        this.stamps = destinations.guard().stamps();
         this.subscriptions =
                 new SessionSubscriptions(rooms.subscriptions(), rooms.topology(), client, destinations.guard());
         this.sends = rooms.sends().of(client, destinations);
@@ -136,7 +139,7 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void send(long sendSequence, int destination, MessageRef message) {
         long before = begin();
-        sends.send(sendSequence, destination, message);
+        sends.send(sendSequence, destination, stamps.apply(message));
         slice.sent(1, message.size());
         end(before);
     }
@@ -144,7 +147,7 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void sendAgain(long sendSequence, long sentSince, int destination, MessageRef message) {
         long before = begin();
-        sends.sendAgain(sendSequence, sentSince, destination, message);
+        sends.sendAgain(sendSequence, sentSince, destination, stamps.apply(message));
         slice.sent(1, message.size());
         end(before);
     }
@@ -152,7 +155,7 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void stage(long sendSequence, long transactionId, int destination, MessageRef message) {
         long before = begin();
-        transactions.stage(sendSequence, transactionId, routes.resolve(destination, message), message);
+        transactions.stage(sendSequence, transactionId, routes.resolve(destination, message), stamps.apply(message));
         slice.sent(1, message.size());
         end(before);
     }
@@ -168,7 +171,7 @@ public final class OpenSession implements BrokerSession {
     public void sendLarge(long sendSequence, long transactionId, long sentSince, int destination, MessageRef head) {
         long before = begin();
         try {
-            MessageRef message = sends.join(sendSequence, sentSince, destination, head);
+            MessageRef message = sends.join(sendSequence, sentSince, destination, stamps.apply(head));
             if (message == null) return;
             if (transactionId == 0) sends.send(sendSequence, destination, message);
             else transactions.stage(sendSequence, transactionId, routes.resolve(destination, message), message);
@@ -379,7 +382,7 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void commit(int requestId, long transactionId, Long namedBy, Deliveries acknowledged, Messages messages) {
         long before = begin();
-        transactions.commit(requestId, transactionId, namedBy, acknowledged, routes.resolve(messages));
+        transactions.commit(requestId, transactionId, namedBy, acknowledged, routes.resolve(stamps.apply(messages)));
         if (messages.count() > 0) slice.sent(messages.count(), messages.bytes());
         end(before);
     }
@@ -437,7 +440,7 @@ public final class OpenSession implements BrokerSession {
     public void endBranch(
             int requestId, BranchId branch, BranchStart.End how, Deliveries acknowledged, Messages messages) {
         long before = begin();
-        branches.end(transactions, requestId, branch, how, acknowledged, routes.resolve(messages));
+        branches.end(transactions, requestId, branch, how, acknowledged, routes.resolve(stamps.apply(messages)));
         consumers.forgetEmptyHanded();
         end(before);
     }
@@ -482,7 +485,10 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void half(int requestId, HalfRequest request) {
         long before = begin();
-        halves.run(client, destinations, requestId, request);
+        HalfRequest stamped = request instanceof HalfRequest.Prepare prepare
+                ? new HalfRequest.Prepare(prepare.group(), stamps.apply(prepare.messages()))
+                : request;
+        halves.run(client, destinations, requestId, stamped);
         end(before);
     }
 

@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.larchmq.broker.access.AccessKey;
 import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.BlockList;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.User;
@@ -27,6 +28,7 @@ import org.larchmq.broker.state.AccessRecords;
  * | rules/user/NAME | name; verifier; roles with commas; one per limit: name=number   |
  * |                 | and one per access key (feature level 2): id, a space, secret   |
  * | rules/bind/ROLE | one per binding (feature level 3)                               |
+ * | rules/deny/NAME | a blocked name (feature level 4)                                |
  * | rules/salts     | a random secret, written once, for the salts of unknown users   |
  * | rules/whole     | "yes". Written last: without it the other records do not count  |
  * </pre>
@@ -35,6 +37,7 @@ public final class RuleRecords {
     private static final String ALL = "rules/", ROLE = "rules/role/", USER = "rules/user/", WHOLE = "rules/whole";
     private static final String SALTS = "rules/salts";
     private static final String BIND = "rules/bind/";
+    private static final String BLOCKED = "rules/deny/";
 
     private RuleRecords() {}
 
@@ -43,20 +46,18 @@ public final class RuleRecords {
         if (!records.under(ALL).containsKey(WHOLE)) return Optional.empty();
         List<User> users = new ArrayList<>();
         List<Role> roles = new ArrayList<>();
+        List<String> blocked = new ArrayList<>();
         records.under(ALL).forEach((key, value) -> {
             if (key.startsWith(USER)) users.add(user(value.split("\n", -1)));
             else if (key.startsWith(ROLE)) roles.add(role(value.split("\n", -1), records));
+            else if (key.startsWith(BLOCKED)) blocked.add(value);
         });
-        return Optional.of(AccessRules.of(users, roles));
+        return Optional.of(AccessRules.of(users, roles, BlockList.of(blocked)));
     }
 
     /** Returns the secret from which the salts of unknown users derive; empty when the log has none yet. */
     public static String saltSecret(AccessRecords records) {
         return records.under(ALL).getOrDefault(SALTS, "");
-    }
-
-    public static boolean hasBindings(AccessRecords records) {
-        return !records.under(BIND).isEmpty();
     }
 
     private static User user(String[] lines) {
@@ -90,11 +91,12 @@ public final class RuleRecords {
     public static List<SettingEntry.AccessChanged> changes(AccessRecords records, AccessRules wanted) {
         Map<String, String> before = records.under(ALL);
         Map<String, String> after = new LinkedHashMap<>();
+        for (String name : wanted.blocked().names()) after.put(BLOCKED + name, name);
         for (Role role : wanted.roles()) after.put(ROLE + role.name(), text(role));
         for (User user : wanted.users()) after.put(USER + user.name(), text(user));
         for (Role role : wanted.roles())
             if (!role.bindings().isEmpty()) after.put(BIND + role.name(), String.join("\n", role.bindings()));
-        for (String kind : List.of(USER, BIND, ROLE)) {
+        for (String kind : List.of(USER, BIND, ROLE, BLOCKED)) {
             for (String key : before.keySet()) if (key.startsWith(kind)) after.putIfAbsent(key, "");
         }
         if (!before.containsKey(SALTS)) after.put(SALTS, UUID.randomUUID().toString());

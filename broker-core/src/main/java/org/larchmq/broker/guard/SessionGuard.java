@@ -43,6 +43,7 @@ public final class SessionGuard {
     private final Client client;
     private final Account account;
     private final ObjectMemory.Share objects;
+    private final SessionStamps stamps;
     private boolean isPaused;
     private int refusals;
 
@@ -52,6 +53,7 @@ public final class SessionGuard {
         this.access = room.access();
         this.client = client;
         this.account = account;
+        this.stamps = new SessionStamps(client, access);
         this.objects = room.objects.new Share(this::allowsAnything);
     }
 
@@ -222,6 +224,10 @@ public final class SessionGuard {
 
     public boolean usesCredit() {
         return client.usesCredit();
+    }
+
+    public SessionStamps stamps() {
+        return stamps;
     }
 
     /** Makes what checks the session's messages to a destination. @param isOwn whether it is a temporary one of the session */

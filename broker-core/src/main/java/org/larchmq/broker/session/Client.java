@@ -22,6 +22,7 @@ public final class Client {
     private final SessionOutput output;
     private Caller caller;
     private String clientId;
+    private String sender;
     private boolean ended;
     private String product = "";
     private String protocol = NATIVE_PROTOCOL;
@@ -41,8 +42,10 @@ public final class Client {
         this.number = number;
         this.anonymousName = anonymousName;
         this.login = login;
-        this.caller = login.caller();
+        this.caller =
+                login.clientId().isEmpty() ? login.caller() : login.caller().withClientId(login.clientId());
         this.output = output;
+        this.sender = caller.user();
         this.clientId = login.clientId();
     }
 
@@ -56,7 +59,17 @@ public final class Client {
         return login.caller().user();
     }
 
-    /** The same object until the identity is renewed. */
+    /** The user whom its messages name as their sender. */
+    public String sender() {
+        return sender;
+    }
+
+    /** For a session in which the broker sends for an administrator. */
+    public void sendAs(String user) {
+        sender = user;
+    }
+
+    /** The same object until the identity is renewed or a client id is set. */
     public Caller caller() {
         return caller;
     }
@@ -149,6 +162,12 @@ public final class Client {
     /** Gives the client an id. To be called once at most, after the id was taken in {@link ClientIds}. */
     public void clientId(String chosen) {
         clientId = chosen;
+        actFor(chosen);
+    }
+
+    /** Applies the permissions of a client id without holding it. */
+    public void actFor(String id) {
+        caller = caller.withClientId(id);
     }
 
     /** Who its messages come from: the client, whatever connection it has. */

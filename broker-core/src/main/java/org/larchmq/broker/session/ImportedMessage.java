@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.SenderStamp;
 import org.larchmq.message.Trail;
 
 /**
@@ -37,6 +38,24 @@ public record ImportedMessage(
     /** A message for a queue, or for all subscriptions of a topic. */
     public ImportedMessage(boolean isTopic, String name, MessageRef content) {
         this(isTopic, name, List.of(), false, true, null, null, false, 0, 0, content, false);
+    }
+
+    /** Stamps a new message as {@link SenderStamp#apply} does. A copy keeps its original sender. */
+    public ImportedMessage sentBy(@Nullable String sender) {
+        if (!isNew) return this;
+        return new ImportedMessage(
+                isTopic,
+                name,
+                subscriptions,
+                consumed,
+                retained,
+                trail,
+                deadLetteredBy,
+                true,
+                storedAtMillis,
+                retainedSinceMillis,
+                new SenderStamp().apply(content, sender),
+                isPublished);
     }
 
     /** Whether it returns to particular subscriptions or to retention, instead of being published. */

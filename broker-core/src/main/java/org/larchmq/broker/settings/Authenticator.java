@@ -1,6 +1,7 @@
 package org.larchmq.broker.settings;
 
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -105,7 +106,16 @@ public interface Authenticator {
         return Access.UNRESTRICTED;
     }
 
-    /** Returns the user that a client's certificate stands for, if any. TLS has verified the certificate. */
+    /**
+     * Returns who a client's certificate stands for, if anyone. The rules may still refuse an external identity.
+     *
+     * @param chain as the client has presented it, its own certificate first; empty for none. TLS has verified the first one
+     */
+    default Optional<Identity> identityOf(List<X509Certificate> chain) {
+        return chain.stream().findFirst().flatMap(this::userOf).map(Identity::local);
+    }
+
+    /** The simple form of {@link #identityOf}, for an authenticator that has only local users. */
     default Optional<String> userOf(X509Certificate certificate) {
         return Optional.empty();
     }

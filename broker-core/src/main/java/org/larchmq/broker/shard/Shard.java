@@ -31,9 +31,9 @@ import org.larchmq.broker.find.ClientFinds;
 import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.group.GroupRegistry;
 import org.larchmq.broker.guard.Guard;
+import org.larchmq.broker.guard.RuleFeature;
 import org.larchmq.broker.guard.RuleRecords;
 import org.larchmq.broker.half.Halves;
-import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.QueueReporter;
@@ -449,25 +449,13 @@ public final class Shard {
      * @throws org.larchmq.message.ProtocolException when the rules need a higher feature level
      */
     public void store(AccessRules rules, Runnable whenCommitted) {
-        if (rules.hasBindings() && !RuleRecords.hasBindings(state.settings().access())) requireLevel3("a role binding");
-        if (hasStrictPatterns(rules)
-                && RuleRecords.read(state.settings().access())
-                        .filter(Shard::hasStrictPatterns)
-                        .isEmpty()) requireLevel3("a grant with *! or #!");
+        for (RuleFeature feature : RuleFeature.addedBy(rules, state.settings().access())) {
+            core.journal().require(feature.level(), feature.description());
+            sharding.registry().requireFeatureLevel(feature.description(), feature.level());
+        }
         cycle.schedule();
         RuleRecords.changes(state.settings().access(), rules).forEach(core.journal()::append);
         cycle.whenCommitted(null, whenCommitted);
-    }
-
-    private static boolean hasStrictPatterns(AccessRules rules) {
-        return rules.roles().stream()
-                .flatMap(role -> role.grants().stream())
-                .anyMatch(grant -> grant.pattern().isStrict());
-    }
-
-    private void requireLevel3(String feature) {
-        core.journal().require(FeatureLevel.V3, feature);
-        sharding.registry().requireFeatureLevel(feature, FeatureLevel.V3);
     }
 
     // ---- to look at

@@ -182,7 +182,8 @@ public final class SessionTransactions {
             int requestId, CrossShardRequest.LocalWork work, Long namedBy, CrossShardId id, CrossShardParts parts) {
         Settling settling = settlements.collect(work.acknowledged());
         OpenTransaction transaction = open.getOrDefault(work.transactionId(), OpenTransaction.local());
-        Messages messages = destinations.routes().resolve(work.messages());
+        Messages messages =
+                destinations.routes().resolve(destinations.guard().stamps().apply(work.messages()));
         Answer.Refused refused = whyLate(work.acknowledged());
         if (refused == null) refused = whyNot(work.transactionId(), transaction, namedBy, settling, messages);
         if (refused == null) refused = parts.overQuota(this, messages);

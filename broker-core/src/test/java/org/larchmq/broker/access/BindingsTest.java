@@ -72,7 +72,7 @@ class BindingsTest {
         }
         assertThat(RULES.decide(callers.get(1), Permission.SEND, DestinationKind.QUEUE, "home.ann.lee")
                         .reason())
-                .contains("'ann%2Elee'");
+                .contains("'ann/lee'");
     }
 
     @ParameterizedTest

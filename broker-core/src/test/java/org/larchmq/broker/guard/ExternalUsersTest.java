@@ -171,6 +171,18 @@ class ExternalUsersTest extends GuardFixture {
     }
 
     @Test
+    void theRulesOfAFleetNeedFeatureLevel4() {
+        broker.limitFeatureLevel(FeatureLevel.V3);
+        AccessRules rules = access.rules();
+        broker.shard.store(rules, () -> {});
+        for (AccessRules changed : List.of(
+                rules.bind("viewer", "ca:cn=devices"),
+                rules.block("pump7"),
+                rules.grant("viewer", Grant.of("send", "${clientid}"))))
+            assertThatThrownBy(() -> broker.shard.store(changed, () -> {})).hasMessageContaining("feature level 4");
+    }
+
+    @Test
     void theLargestBindingsSurviveARestart() {
         Set<String> most = IntStream.range(0, Role.MAX_BINDINGS)
                 .mapToObj("ldap:%0507d"::formatted)

@@ -192,7 +192,9 @@ class GuardTest extends GuardFixture {
     @Test
     void rulesInTheLogOutliveTheirSegmentAndTheCatalog() {
         AccessRules rules = AccessRules.FRESH
+                .block("pump 7")
                 .withRole("a b")
+                .bind("a b", "ca:cn=devices")
                 .bind("a b", "ldap:cn=a b,dc=example")
                 .grant("a b", Grant.of("send,browse", "x y.#"))
                 .withUser(

@@ -55,6 +55,7 @@ class RuleRecordsTest {
             rules = rules.withUser(
                     name, before -> random.nextBoolean() ? user : user.withAccessKeys(List.of(AccessKey.generate())));
         }
+        for (String name : some(NAMES, random)) if (!rules.isLocalName(name)) rules = rules.block(name);
         return rules;
     }
 

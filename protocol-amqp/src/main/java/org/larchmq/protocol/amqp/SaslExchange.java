@@ -51,8 +51,7 @@ final class SaslExchange {
     void start() {
         Authenticator authenticator = connection.endpoint().logins().authenticator();
         Origin origin = connection.route().origin();
-        if (origin.certificate() != null
-                && authenticator.userOf(origin.certificate()).isPresent()) offered.add(EXTERNAL);
+        if (authenticator.identityOf(origin.chain()).isPresent()) offered.add(EXTERNAL);
         for (Mechanism mechanism : Mechanism.values()) {
             if (authenticator.mechanisms().contains(mechanism) && (mechanism != Mechanism.PLAIN || origin.isPrivate()))
                 offered.add(mechanism.toString());

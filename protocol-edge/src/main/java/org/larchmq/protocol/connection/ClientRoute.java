@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.ByteReader;
@@ -26,6 +27,7 @@ import org.larchmq.protocol.net.TlsGate;
  * | isTls       | 1                                          |
  * | certificate | length 4, DER; length 0 without one        |
  * | isRelay     | 1; absent from the preamble of a proxy     |
+ * | issuers     | to the end, each like the certificate      |
  * </pre>
  *
  * @param dialled the local address of the socket that accepted the client
@@ -37,7 +39,7 @@ public record ClientRoute(
         Origin direct = Origin.of(channel);
         boolean isTls = channel.pipeline().get(TlsGate.HANDLER) != null;
         var origin = new Origin(
-                direct.address(), direct.certificate(), direct.isLocal(), direct.isPrivate(), via(protocol, isTls));
+                direct.address(), direct.chain(), direct.isLocal(), direct.isPrivate(), via(protocol, isTls));
         return new ClientRoute(
                 protocol,
                 (InetSocketAddress) channel.remoteAddress(),
@@ -49,12 +51,12 @@ public record ClientRoute(
     /** The route of a session without a connection. */
     static ClientRoute internal(String protocol, InetAddress user) {
         var address = new InetSocketAddress(user, 0);
-        return new ClientRoute(protocol, address, address, false, new Origin(user, null, false, false, protocol));
+        return new ClientRoute(protocol, address, address, false, new Origin(user, List.of(), false, false, protocol));
     }
 
     /** The same route for a client that does not count as local, whatever its address. */
     ClientRoute asRemote() {
-        var remote = new Origin(origin.address(), origin.certificate(), false, origin.isPrivate(), origin.via());
+        var remote = new Origin(origin.address(), origin.chain(), false, origin.isPrivate(), origin.via());
         return new ClientRoute(protocol, client, dialled, isTls, remote);
     }
 
@@ -64,7 +66,19 @@ public record ClientRoute(
 
     /** Lets main tell a relayed client from a proxied session, since both come from other shards. */
     byte[] encodeForRelay() {
-        return new ByteWriter(128).putBytes(encode()).putByte(1).toByteArray();
+        ByteWriter out = new ByteWriter(128).putBytes(encode()).putByte(1);
+        origin.chain().stream().skip(1).forEach(issuer -> put(out, issuer));
+        return out.toByteArray();
+    }
+
+    /** Adds the rest of the client's certificate chain, which ends the preamble of a relay. */
+    ClientRoute withIssuers(ByteReader in) {
+        if (origin.chain().isEmpty()) return this;
+        List<X509Certificate> chain = new ArrayList<>(origin.chain());
+        while (in.remaining() > 0) chain.add(certificate(in.getBytes(in.getSize())));
+        var completed =
+                new Origin(origin.address(), List.copyOf(chain), origin.isLocal(), origin.isPrivate(), origin.via());
+        return new ClientRoute(protocol, client, dialled, isTls, completed);
     }
 
     byte[] encode() {
@@ -73,14 +87,14 @@ public record ClientRoute(
             byte[] ip = address.getAddress().getAddress();
             out.putByte(ip.length).putBytes(ip).putShort(address.getPort());
         }
+        out.putByte(isTls ? 1 : 0);
+        return (origin.chain().isEmpty() ? out.putInt(0) : put(out, origin.certificate())).toByteArray();
+    }
+
+    private static ByteWriter put(ByteWriter out, X509Certificate certificate) {
         try {
-            byte[] certificate = origin.certificate() == null
-                    ? new byte[0]
-                    : origin.certificate().getEncoded();
-            return out.putByte(isTls ? 1 : 0)
-                    .putInt(certificate.length)
-                    .putBytes(certificate)
-                    .toByteArray();
+            byte[] der = certificate.getEncoded();
+            return out.putInt(der.length).putBytes(der);
         } catch (CertificateException e) {
             throw ProtocolException.malformed("the client certificate cannot be encoded: " + e.getMessage());
         }
@@ -94,10 +108,7 @@ public record ClientRoute(
             InetSocketAddress dialled = address(in);
             boolean isTls = in.getByte() != 0;
             byte[] der = in.getBytes(in.getSize());
-            X509Certificate certificate = der.length == 0 || !isHopEncrypted
-                    ? null
-                    : (X509Certificate)
-                            CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+            List<X509Certificate> chain = der.length == 0 || !isHopEncrypted ? List.of() : List.of(certificate(der));
             boolean isLocal = client.getAddress().isLoopbackAddress();
             boolean isPrivate = (isLocal || isTls) && (isHopLocal || isHopEncrypted);
             return new ClientRoute(
@@ -105,10 +116,18 @@ public record ClientRoute(
                     client,
                     dialled,
                     isTls,
-                    new Origin(
-                            client.getAddress(), certificate, isLocal && isHopLocal, isPrivate, via(protocol, isTls)));
-        } catch (UnknownHostException | CertificateException e) {
+                    new Origin(client.getAddress(), chain, isLocal && isHopLocal, isPrivate, via(protocol, isTls)));
+        } catch (UnknownHostException e) {
             throw ProtocolException.malformed("malformed relay preamble: " + e.getMessage());
+        }
+    }
+
+    private static X509Certificate certificate(byte[] der) {
+        try {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        } catch (CertificateException e) {
+            throw ProtocolException.malformed("malformed certificate in a relay preamble: " + e.getMessage());
         }
     }
 

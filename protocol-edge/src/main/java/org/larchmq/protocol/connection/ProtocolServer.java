@@ -43,7 +43,12 @@ public final class ProtocolServer {
 
     /** @throws ProtocolException if the preamble is malformed, or its protocol is not enabled here */
     public ChannelHandler acceptRelayed(Channel channel, boolean isEncrypted, ByteReader preamble) {
-        return acceptClient(routeOf(channel, isEncrypted, preamble));
+        ClientRoute route = routeOf(channel, isEncrypted, preamble);
+        return acceptClient(readRelayFlag(preamble) ? route.withIssuers(preamble) : route);
+    }
+
+    private static boolean readRelayFlag(ByteReader preamble) {
+        return preamble.remaining() > 0 && preamble.getByte() != 0;
     }
 
     private ChannelHandler acceptClient(ClientRoute route) {
@@ -59,8 +64,9 @@ public final class ProtocolServer {
     /** Takes a relayed client from another shard, or a proxied session, whose protocol need not be enabled here. */
     public ChannelHandler acceptFromShard(Channel channel, boolean isEncrypted, ByteReader preamble) {
         ClientRoute route = routeOf(channel, isEncrypted, preamble);
-        boolean isRelay = preamble.remaining() > 0 && preamble.getByte() != 0;
-        return isRelay ? acceptClient(route) : new Acceptor(ProxyHandler.PROTOCOL, route);
+        return readRelayFlag(preamble)
+                ? acceptClient(route.withIssuers(preamble))
+                : new Acceptor(ProxyHandler.PROTOCOL, route);
     }
 
     private static ClientRoute routeOf(Channel channel, boolean isEncrypted, ByteReader preamble) {

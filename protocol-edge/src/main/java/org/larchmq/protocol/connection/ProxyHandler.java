@@ -116,6 +116,7 @@ final class ProxyHandler implements ProtocolHandler {
         }
         if (in.remaining() > 0 && ProxyCodec.flag(in)) session.client().stopAtRefusal();
         if (in.remaining() > 0 && ProxyCodec.flag(in)) session.client().wantGrouping();
+        if (in.remaining() > 0) session.client().actFor(in.getString());
         output.begin(Event.WELCOME).putByte(ProxyFrames.REVISION);
         session.followRoutes();
         connection.schedule(() -> heartbeat(output), ProxyFrames.HEARTBEAT_MILLIS);

@@ -21,7 +21,8 @@ final class RecordedUsers {
         boolean isLoopback = recorded.isLoopback()
                 && (logins.isNetworkTrusted() || addressOf(recorded).isLoopbackAddress());
         return identity(logins, recorded.identity())
-                .thenApply(found -> found.map(identity -> Caller.absent(identity, recorded.address(), isLoopback)));
+                .thenApply(found -> found.map(identity ->
+                        Caller.absent(identity, recorded.address(), isLoopback).withClientId(recorded.clientId())));
     }
 
     private static CompletionStage<Optional<Identity>> identity(Logins logins, Identity recorded) {

@@ -84,13 +84,16 @@ public final class Authentication {
     /** @param mechanism null to let the client choose. @param response the password, or the first SCRAM message */
     public void begin(String user, Mechanism mechanism, String response) {
         checkUserName(user);
-        String certified = origin.certificate() == null
-                ? ""
-                : authenticator.userOf(origin.certificate()).orElse("");
+        Optional<Identity> ofCertificate = authenticator.identityOf(origin.chain());
+        String certified = ofCertificate.map(Identity::user).orElse("");
         caller = origin.caller(user.isEmpty() ? certified : user, logins.isNetworkTrusted());
-        boolean isCertified = !certified.isEmpty() && certified.equals(caller.user());
+        // a local user whom the certificate does not prove may still give its password
+        boolean needsPassword = !user.isEmpty()
+                && ofCertificate.filter(Identity::isExternal).isPresent()
+                && authenticator.access().rules().isLocalName(user);
+        boolean isCertified = !certified.isEmpty() && certified.equals(caller.user()) && !needsPassword;
         // a SCRAM client insists on the broker's proof
-        if (isCertified && mechanism != Mechanism.SCRAM_SHA_256) accept("certificate");
+        if (isCertified && mechanism != Mechanism.SCRAM_SHA_256) admit(ofCertificate.orElseThrow(), "certificate");
         else if (user.isEmpty()) check("", "anonymous");
         else if (isCounted() && logins.wrongPasswords().isBlocked(caller, System.nanoTime()))
             throw refusal(ErrorCode.LIMIT_REACHED, WrongPasswords.TOO_MANY);
@@ -186,6 +189,10 @@ public final class Authentication {
             throw refusal(ErrorCode.LOGIN_UNAVAILABLE, UNAVAILABLE);
         requirePassword(!isWrong); // first, since any other refusal confirms the password
         if (refused != null) throw refusal(ErrorCode.AUTHENTICATION, refused.getMessage());
+        admit(identity, how);
+    }
+
+    private void admit(Identity identity, String how) {
         caller = caller.as(identity);
         source = identity.source();
         Optional<String> notAdmitted = authenticator.access().rules().refusalOf(identity);
@@ -243,7 +250,7 @@ public final class Authentication {
         if (origin.certificate() == null)
             return "authentication is required: anonymous access is disabled; give a user and a password";
         return "authentication failed: the client certificate maps to no user; give a user and a password,"
-                + " or check tls.userFromSubject and `larchmq user list`";
+                + " or check tls.userFromSubject, `larchmq user list` and `larchmq check bindings`";
     }
 
     private void accept(String how) {

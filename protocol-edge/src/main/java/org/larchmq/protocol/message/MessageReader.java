@@ -12,12 +12,16 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.OptionalHeaders;
+import org.larchmq.message.SenderStamp;
 import org.larchmq.message.Trail;
+import org.larchmq.message.Utf8;
 import org.larchmq.message.Values;
 
 /** A copy of a stored message, decoded on demand. Producers are not trusted: a malformed part throws a {@link ProtocolException}. */
 @NullMarked
 public final class MessageReader {
+    private static final byte[] USER_ID = Utf8.encode(SenderStamp.USER_ID);
+
     private final ByteBuffer bytes;
     private final @Nullable Trail trail;
     private final ByteReader in = new ByteReader();
@@ -89,6 +93,12 @@ public final class MessageReader {
         for (int left = in.getUnsignedShort(); left > 0; left--) properties.put(in.getShortString(), Values.read(in));
         properties.putAll(DeliveryProperties.of(trail, null));
         return properties;
+    }
+
+    /** The sender whom the broker has authenticated: empty for an anonymous one, and null if the message has no {@link SenderStamp}. */
+    public @Nullable String sender() {
+        if (!SenderStamp.isOn(bytes, 0, in)) return null;
+        return Values.findProperty(bytes, 0, USER_ID, in) && Values.read(in) instanceof String user ? user : "";
     }
 
     /** Whether the producer has set a property with such a name. Decodes no value. */

@@ -7,19 +7,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ImplicitGroup;
+import org.larchmq.message.SenderStamp;
 
 /** The rules for protocols whose properties are text, and whose consumers forward a message by copying them all. */
 @NullMarked
 public final class TextProperties {
-    private static final Set<String> SET_BY_BROKER =
-            Set.of("JMSMessageID", "JMSXDeliveryCount", "JMSXUserID", "_AMQ_VALIDATED_USER");
+    private static final Set<String> SET_BY_BROKER = Set.of("JMSMessageID", "JMSXDeliveryCount");
     private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,8}");
 
     private TextProperties() {}
 
     /** Whether consumers would believe that the broker has set it, so that a producer must not. */
     public static boolean isSetByBroker(String name) {
-        return SET_BY_BROKER.contains(name) || CopiedProperties.TEXT.isEcho(name);
+        return SET_BY_BROKER.contains(name)
+                || SenderStamp.REPLACED.contains(name)
+                || CopiedProperties.TEXT.isEcho(name);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -103,12 +104,14 @@ public final class TlsGate extends ByteToMessageDecoder {
         if (pipeline.get(HANDLER) instanceof MeteredSslHandler tls) tls.used(HandshakePace.Use.SENT_ON);
     }
 
-    /** Returns the certificate that the client has shown to the {@link #HANDLER}; null for none. */
-    public static X509Certificate clientCertificate(ChannelHandler tls) {
+    /** Returns the certificates that the client has shown to the {@link #HANDLER}, its own first. */
+    public static List<X509Certificate> clientChain(ChannelHandler tls) {
         try {
-            return (X509Certificate) ((SslHandler) tls).engine().getSession().getPeerCertificates()[0];
+            return Stream.of(((SslHandler) tls).engine().getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
         } catch (SSLPeerUnverifiedException e) {
-            return null;
+            return List.of();
         }
     }
 }

@@ -116,6 +116,7 @@ final class ShardLinks {
         ProxyCodec.put(out, client.wantsPositions());
         ProxyCodec.put(out, client.stopsAtRefusal());
         ProxyCodec.put(out, client.wantsGrouping());
+        out.putString(caller.clientId());
         link.connection().connect(settings, hello);
         if (!client.clientId().isEmpty()) stateClientId(link);
         if (confirmedVersion > 0) link.call(broker -> broker.confirmRoutes(confirmedVersion));

@@ -97,6 +97,11 @@ public final class EdgeSession {
         return !clientId.id().isEmpty();
     }
 
+    /** The user whom the broker names in this session's messages; null if it names nobody. */
+    public @Nullable String stampedUser() {
+        return access.populatesUserId() ? caller().user() : null;
+    }
+
     public Caller caller() {
         return channel.client().caller();
     }

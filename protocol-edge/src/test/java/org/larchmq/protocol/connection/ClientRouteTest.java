@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,7 @@ class ClientRouteTest {
                         address,
                         new InetSocketAddress("192.0.2.1", 5672),
                         isTls,
-                        new Origin(address.getAddress(), null, false, false, ""))
+                        new Origin(address.getAddress(), List.of(), false, false, ""))
                 .encode();
     }
 

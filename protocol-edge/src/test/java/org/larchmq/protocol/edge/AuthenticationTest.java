@@ -165,7 +165,7 @@ class AuthenticationTest implements Authenticator, Access {
         Attempt(String user, String secret) {
             var connection = (ClientConnection) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {ClientConnection.class}, this::call);
-            var origin = new Origin(InetAddress.getLoopbackAddress(), null, false, isPrivate, "test");
+            var origin = new Origin(InetAddress.getLoopbackAddress(), List.of(), false, isPrivate, "test");
             run(() -> new Authentication(
                             logins, connection, (text, then) -> offered = text, origin, who -> caller = who)
                     .begin(user, secret));

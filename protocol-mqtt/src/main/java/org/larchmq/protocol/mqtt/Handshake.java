@@ -103,7 +103,7 @@ final class Handshake implements Claimant {
                     will.publishedBy(clientId, leadership.timeMillis()),
                     leadership.door().maxMessageBytes());
             Address to = Topics.target(will.topic());
-            if (!leadership.allows(who, Permission.SEND, to))
+            if (!leadership.allows(who.withClientId(clientId), Permission.SEND, to))
                 throw denied(
                         "send",
                         (to.kind().isTopic() ? "topic://" : "queue://") + to.name(),

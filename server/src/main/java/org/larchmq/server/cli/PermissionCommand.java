@@ -54,13 +54,13 @@ final class PermissionCommand extends GroupCommand {
         }
 
         final String warning() {
-            return NameTranslation.warningForPattern(pattern);
+            return NameTranslation.warningForGrant(grant().pattern());
         }
 
         /** Whoever tries permissions out on the broker's machine would otherwise believe that they have no effect. */
         final void noteOpenLoopback(AccessRules rules) {
             if (!rules.role(Role.LOOPBACK).equals(AccessRules.FRESH.role(Role.LOOPBACK))) return;
-            say("Clients on the broker's machine still have all permissions, except LDAP, OIDC and WebSocket users."
+            say("Clients on the broker's machine still have all permissions, except LDAP, OIDC, CA and WebSocket users."
                     + " To revoke them: larchmq permission revoke loopback all '#'");
         }
     }
@@ -128,8 +128,11 @@ final class PermissionCommand extends GroupCommand {
         @Option(
                 names = "--group",
                 paramLabel = "GROUP",
-                description = "Test an external user in this group: ldap:DN or oidc:GROUP.")
+                description = "Test an external user in this group: ldap:DN, oidc:GROUP or ca:SUBJECT.")
         private String group;
+
+        @Option(names = "--client-id", paramLabel = "ID", description = "The client's ID. Default: the user's name.")
+        private String clientId;
 
         private boolean isAllowed;
 
@@ -147,7 +150,13 @@ final class PermissionCommand extends GroupCommand {
             DestinationKind kind = destination.startsWith("topic://") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
             if (destination.startsWith("temporary://")) kind = DestinationKind.TEMPORARY_QUEUE;
             String name = destination.replaceFirst("^(queue|topic)://", "");
-            return new PermissionQuery(user, Optional.ofNullable(group), Permission.parse(permission), kind, name)
+            return new PermissionQuery(
+                            user,
+                            Optional.ofNullable(group),
+                            Optional.ofNullable(clientId),
+                            Permission.parse(permission),
+                            kind,
+                            name)
                     .decide(rules, isLoopback);
         }
 

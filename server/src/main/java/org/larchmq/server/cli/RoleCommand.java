@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "role",
         description = {
-            "Add, remove or list roles, and bind them to LDAP or OIDC groups.",
+            "Add, remove or list roles, and bind them to groups or CAs.",
             "Permissions are granted to roles, and users have roles."
         },
         mixinStandardHelpOptions = true,
@@ -63,7 +63,8 @@ final class RoleCommand extends GroupCommand {
         @Parameters(
                 index = "1",
                 paramLabel = "GROUP",
-                description = "ldap:DN or oidc:GROUP, as 'larchmq login test' shows it.")
+                description =
+                        "ldap:DN or oidc:GROUP, as 'larchmq login test' shows it, or ca:SUBJECT for a CA in tls.trust.")
         private String group;
 
         final String binding() {
@@ -73,7 +74,7 @@ final class RoleCommand extends GroupCommand {
 
     @Command(
             name = "bind",
-            description = "Give a role to the members of an LDAP or OIDC group.",
+            description = "Give a role to the members of an LDAP or OIDC group, or to the certificates of a CA.",
             mixinStandardHelpOptions = true)
     static final class Bind extends OnBinding {
         @Override
@@ -82,10 +83,7 @@ final class RoleCommand extends GroupCommand {
         }
     }
 
-    @Command(
-            name = "unbind",
-            description = "Take a role away from an LDAP or OIDC group.",
-            mixinStandardHelpOptions = true)
+    @Command(name = "unbind", description = "Take a role away from a group or CA.", mixinStandardHelpOptions = true)
     static final class Unbind extends OnBinding {
         @Override
         void run(RuleEditor editor) throws IOException {

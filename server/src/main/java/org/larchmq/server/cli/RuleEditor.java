@@ -18,6 +18,10 @@ interface RuleEditor {
     /** Returns what to tell the operator. */
     String removeUser(String name, boolean isDryRun) throws IOException;
 
+    void block(String name) throws IOException;
+
+    void unblock(String name) throws IOException;
+
     void addRole(String name) throws IOException;
 
     void removeRole(String name) throws IOException;

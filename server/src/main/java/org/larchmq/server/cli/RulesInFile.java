@@ -10,10 +10,12 @@ import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.scram.ScramVerifier;
+import org.larchmq.server.operation.AccessOperations;
 import org.larchmq.server.operation.LoginOperations;
 import org.larchmq.server.operation.MqttStateOperations;
 import org.larchmq.server.security.AuditFile;
 import org.larchmq.server.security.Bindings;
+import org.larchmq.server.security.CertificateLogins;
 import org.larchmq.server.security.SecuritySettings;
 import org.larchmq.server.security.UsersFile;
 
@@ -52,7 +54,18 @@ final class RulesInFile implements RuleEditor {
     public String removeUser(String name, boolean isDryRun) {
         if (!isDryRun) change("user.remove", name, "", rules -> rules.withoutUser(name));
         return (isDryRun ? "Would remove" : "Removed") + " user '" + name + "'"
-                + (hasMqtt ? MqttStateOperations.warningForUser(name) : "");
+                + (hasMqtt ? MqttStateOperations.warningForUser(name) : "")
+                + AccessOperations.warningForRemoval(rules());
+    }
+
+    @Override
+    public void block(String name) {
+        change("user.block", name, "", rules -> rules.block(name));
+    }
+
+    @Override
+    public void unblock(String name) {
+        change("user.unblock", name, "", rules -> rules.unblock(name));
     }
 
     @Override
@@ -78,7 +91,11 @@ final class RulesInFile implements RuleEditor {
     @Override
     public String bind(String role, String binding) {
         change("role.bind", role, binding, rules -> rules.bind(role, binding));
-        return LoginOperations.describeBind(role, binding, settings.external().has(Bindings.sourceOf(binding)));
+        return LoginOperations.describeBind(
+                role,
+                binding,
+                settings.external().has(Bindings.sourceOf(binding)),
+                new CertificateLogins(settings).whyIneffective(binding));
     }
 
     @Override

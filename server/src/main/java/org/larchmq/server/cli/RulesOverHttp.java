@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.BlockList;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.UserLimit;
@@ -34,7 +35,16 @@ record RulesOverHttp(AdminClient client, Consumer<String> incomplete) implements
             rules = rules.grant((String) grant.get("role"), Grant.of((String) grant.get("permissions"), (String)
                     grant.get("pattern")));
         }
-        return AccessRules.of(all("user list").stream().map(RulesOverHttp::user).toList(), rules.roles());
+        return AccessRules.of(all("user list").stream().map(RulesOverHttp::user).toList(), rules.roles(), blocked());
+    }
+
+    /** A broker of release 0.4 blocks nobody, and lacks the operation. */
+    private BlockList blocked() throws IOException {
+        if (!((List<?>) client.call("whoami", Map.of()).get("operations")).contains("user blocked"))
+            return BlockList.EMPTY;
+        return BlockList.of(all("user blocked").stream()
+                .map(item -> (String) item.get("user"))
+                .toList());
     }
 
     private static User user(Map<String, Object> view) {
@@ -68,6 +78,16 @@ record RulesOverHttp(AdminClient client, Consumer<String> incomplete) implements
     public String removeUser(String name, boolean isDryRun) throws IOException {
         return String.valueOf(
                 change("user remove", Map.of("user", name, "dryRun", isDryRun)).get("summary"));
+    }
+
+    @Override
+    public void block(String name) throws IOException {
+        change("user block", Map.of("user", name));
+    }
+
+    @Override
+    public void unblock(String name) throws IOException {
+        change("user unblock", Map.of("user", name));
     }
 
     @Override

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "user",
         description = {
-            "Manage authentication and quotas: add, change, remove or list users.",
+            "Manage authentication and quotas: add, change, remove, block or list users.",
             "Changes take effect within a second, also on open connections."
         },
         mixinStandardHelpOptions = true,
@@ -29,7 +29,10 @@ import picocli.CommandLine.Parameters;
             UserCommand.Add.class,
             UserCommand.Change.class,
             UserCommand.Remove.class,
-            UserCommand.ListUsers.class
+            UserCommand.ListUsers.class,
+            UserCommand.Block.class,
+            UserCommand.Unblock.class,
+            UserCommand.ListBlocked.class
         })
 final class UserCommand extends GroupCommand {
 
@@ -115,7 +118,11 @@ final class UserCommand extends GroupCommand {
         void run(RuleEditor editor) throws IOException {
             if (editor.rules().findUser(name).isEmpty()) {
                 throw new CommandException(
-                        ExitCodes.FAILED, "there is no user '" + name + "'; `larchmq user list` shows the users");
+                        ExitCodes.FAILED,
+                        "there is no user '" + name + "'; `larchmq user list` shows the users"
+                                + (editor.rules().hasBindings()
+                                        ? ", and `larchmq user block` refuses an external one"
+                                        : ""));
             }
             boolean isDryRun = !confirm();
             say(editor.removeUser(name, isDryRun));
@@ -137,6 +144,46 @@ final class UserCommand extends GroupCommand {
                         user.name(), user.verifier().isEmpty() ? "no" : "yes", String.join(",", user.roles()), limits));
             }
             table(List.of("name", "password", "roles", "limits"), rows);
+        }
+    }
+
+    @Command(
+            name = "block",
+            description = "Refuse a device or other external user, and close its connections.",
+            mixinStandardHelpOptions = true)
+    static final class Block extends RulesCommand {
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "The user's name, as 'larchmq connection list' shows it.")
+        private String name;
+
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            editor.block(name);
+            say("Blocked user '" + name + "'");
+        }
+    }
+
+    @Command(name = "unblock", description = "Admit a blocked user again.", mixinStandardHelpOptions = true)
+    static final class Unblock extends RulesCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
+        private String name;
+
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            editor.unblock(name);
+            say("Unblocked user '" + name + "'");
+        }
+    }
+
+    @Command(name = "blocked", description = "List the blocked users.", mixinStandardHelpOptions = true)
+    static final class ListBlocked extends RulesCommand {
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            table(
+                    List.of("name"),
+                    editor.rules().blocked().names().stream().map(List::of).toList());
         }
     }
 

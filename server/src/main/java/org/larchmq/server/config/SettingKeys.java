@@ -413,7 +413,15 @@ public final class SettingKeys {
             "Authentication mechanisms for messaging clients. PLAIN sends the password, and is accepted"
                     + " only over TLS or loopback. With security.ldap, PLAIN comes first.");
     static final SettingKey EXTERNAL_LIMITS = optional(
-            "security.externalLimits", LIST, "no quotas", "Quotas of each LDAP or OIDC user, such as connections=20.");
+            "security.externalLimits",
+            LIST,
+            "no quotas",
+            "Quotas of each LDAP, OIDC or CA user, such as connections=20.");
+    static final SettingKey POPULATE_USER_ID = key(
+            "security.populateUserId",
+            SWITCH,
+            false,
+            "Sets JMSXUserID in every new message to its authenticated sender, whatever the sender has put there.");
     static final SettingKey AUDIT_FILE = key(
             "security.auditFile",
             TEXT,

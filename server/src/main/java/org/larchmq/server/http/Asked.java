@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,10 +34,11 @@ record Asked(Request request) {
         return request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
     }
 
-    Optional<X509Certificate> certificate() {
+    List<X509Certificate> certificates() {
         return Optional.ofNullable(tls())
                 .map(EndPoint.SslSessionData::peerCertificates)
-                .map(chain -> chain[0]);
+                .map(chain -> List.of(chain))
+                .orElse(List.of());
     }
 
     String header(String name) {

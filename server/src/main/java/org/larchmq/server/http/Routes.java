@@ -127,7 +127,7 @@ final class Routes extends Handler.Abstract {
             throw AdminError.BAD_REQUEST.because("this port requires HTTPS", "write https:// in the address");
         boolean isRequired =
                 services.node().settings().tls().clientCertificates() == TlsSettings.ClientCertificates.REQUIRED;
-        if (isRequired && asked.certificate().isEmpty() && !path.startsWith("/health/")) {
+        if (isRequired && asked.certificates().isEmpty() && !path.startsWith("/health/")) {
             throw AdminError.UNAUTHENTICATED.because(
                     "this broker requires a client certificate", "connect with one that its tls.trust accepts");
         }
@@ -160,7 +160,7 @@ final class Routes extends Handler.Abstract {
     private Reply logIn(Asked asked) throws IOException, InterruptedException {
         Map<String, Object> body = asked.body(MOST_LOGIN_BYTES); // first, so that slow senders hold no place
         admitLogin(asked, services.logins().sourceOf(asked.stranger(), body));
-        return Reply.json(200, services.logins().logIn(asked.stranger(), body, asked.certificate()));
+        return Reply.json(200, services.logins().logIn(asked.stranger(), body, asked.certificates()));
     }
 
     private Reply loginOptions(Asked asked) throws InterruptedException {

@@ -11,6 +11,7 @@ import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.ReplicaStatus;
 import org.larchmq.server.security.Bindings;
+import org.larchmq.server.security.CertificateLogins;
 import org.larchmq.server.security.ExternalLogins;
 import org.larchmq.server.security.Security;
 import org.larchmq.server.security.SourceHealth;
@@ -51,8 +52,13 @@ final class LoginChecks {
         }
         List<String> differences =
                 reading.cluster().map(LoginChecks::differences).orElse(List.of());
+        List<String> caProblems = authenticator.access().rules().roles().stream()
+                .flatMap(role -> role.bindings().stream())
+                .distinct()
+                .flatMap(binding -> CertificateLogins.whyIneffective(authenticator, binding).stream())
+                .toList();
         if (reading.isReady() && !(checks.isEmpty() && bound.isEmpty() && differences.isEmpty()))
-            checks.add(bindings(external, bound, differences, awaitsUpgrade(reading)));
+            checks.add(bindings(external, bound, differences, caProblems, awaitsUpgrade(reading)));
         checks.sort(Comparator.comparing(Check::name));
         return checks;
     }
@@ -92,7 +98,11 @@ final class LoginChecks {
     }
 
     private static Check bindings(
-            ExternalLogins external, List<Source> bound, List<String> differences, boolean awaitsUpgrade) {
+            ExternalLogins external,
+            List<Source> bound,
+            List<String> differences,
+            List<String> caProblems,
+            boolean awaitsUpgrade) {
         List<String> details = new ArrayList<>(List.of("The roles have " + Words.count(bound.size(), "binding")));
         List<String> remedies = new ArrayList<>();
         details.addAll(differences);
@@ -112,6 +122,9 @@ final class LoginChecks {
                         "Configure security." + source + " and restart, or remove them with 'larchmq role unbind'");
             }
         }
+        details.addAll(caProblems);
+        if (!caProblems.isEmpty())
+            remedies.add("Correct the TLS settings, or remove the binding with 'larchmq role unbind'");
         // not a warning: an emergency account may share a name on purpose
         List<String> shadowed = external.health().shadowed();
         if (!shadowed.isEmpty()) details.add("local users hide the external users " + String.join(", ", shadowed));

@@ -17,6 +17,7 @@ import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.Identity.Source;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.Ruling;
@@ -49,7 +50,10 @@ public final class AccessOperations {
     private static final Parameter<Boolean> LOOPBACK =
             Parameter.flag("loopback", "The client runs on the broker's machine.");
     private static final Parameter<Optional<String>> GROUP = Parameter.text(
-                    "group", "Test an external user in this group: ldap:DN or oidc:GROUP.")
+                    "group", "Test an external user in this group: ldap:DN, oidc:GROUP or ca:SUBJECT.")
+            .optional();
+    private static final Parameter<Optional<String>> CLIENT_ID = Parameter.text(
+                    "clientId", "The client's ID; by default the user's name.")
             .optional();
     private static final Parameter<String> SEARCH =
             Parameter.text("search", "Only events that contain this text.").or("");
@@ -58,6 +62,8 @@ public final class AccessOperations {
     public record Identity(String user, Optional<String> source, ConsoleRole role, List<String> operations) {}
 
     public record UserView(String user, List<String> roles, boolean hasPassword, Map<UserLimit, Long> limits) {}
+
+    public record BlockedUser(String user) {}
 
     public record RoleView(String role, boolean builtIn, int rules, List<String> bindings) {}
 
@@ -113,6 +119,28 @@ public final class AccessOperations {
                         .by(ADMIN)
                         .with(USER)
                         .does(AccessOperations::removeUser),
+                changing("user block", "Refuse a device or other external user, and close its connections.")
+                        .shards(ShardPlan.METADATA)
+                        .by(ADMIN)
+                        .with(USER)
+                        .does(call -> change(
+                                call, "Blocked user '" + call.get(USER) + "'", rules -> rules.block(call.get(USER)))),
+                changing("user unblock", "Admit a blocked user again.")
+                        .shards(ShardPlan.METADATA)
+                        .by(ADMIN)
+                        .with(USER)
+                        .does(call -> change(
+                                call,
+                                "Unblocked user '" + call.get(USER) + "'",
+                                rules -> rules.unblock(call.get(USER)))),
+                reading("user blocked", "List the blocked users.")
+                        .shards(ShardPlan.OWN_SHARD)
+                        .by(ADMIN)
+                        .paged()
+                        .lists(
+                                BlockedUser.class,
+                                call -> call.page(call.rules().blocked().names())
+                                        .map(BlockedUser::new)),
                 reading("role list", "List roles.")
                         .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)
@@ -156,7 +184,7 @@ public final class AccessOperations {
                 reading("permission test", "Check whether a user has a permission, and show the matching rule.")
                         .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)
-                        .with(USER, PERMISSION, Parameter.DESTINATION, LOOPBACK, GROUP)
+                        .with(USER, PERMISSION, Parameter.DESTINATION, LOOPBACK, GROUP, CLIENT_ID)
                         .answers(Verdict.class, AccessOperations::test),
                 reading("audit", "List this broker's audit log, newest first.")
                         .local()
@@ -233,13 +261,14 @@ public final class AccessOperations {
                 ? change(
                         call,
                         "Granted " + grant + " to role '" + role + "'"
-                                + NameTranslation.warningForPattern(call.get(PATTERN)),
+                                + NameTranslation.warningForGrant(grant.pattern()),
                         rules -> rules.grant(role, grant))
                 : change(call, "Revoked " + grant + " from role '" + role + "'", rules -> rules.revoke(role, grant));
     }
 
     private static Outcome removeUser(Call call) {
-        String what = "user '" + call.get(USER) + "'" + MqttStateOperations.warningForUser(call, call.get(USER));
+        String what = "user '" + call.get(USER) + "'" + MqttStateOperations.warningForUser(call, call.get(USER))
+                + warningForRemoval(call.rules());
         Outcome outcome = remove(call, what, rules -> rules.withoutUser(call.get(USER)));
         try {
             if (!call.isDryRun()) call.change(Changes::forgetRemovedUsers);
@@ -247,6 +276,13 @@ public final class AccessOperations {
             // the removal is stored, and must be reported and audited as done
         }
         return outcome;
+    }
+
+    /** Returns a sentence to append to the outcome of removing a user, if that may not keep its certificate out. */
+    public static String warningForRemoval(AccessRules rules) {
+        return rules.hasBindings(Source.CA)
+                ? ". A certificate of a bound CA can still log in with this name; refuse it with 'larchmq user block'"
+                : "";
     }
 
     static Outcome remove(Call call, String what, UnaryOperator<AccessRules> removal) {
@@ -273,7 +309,13 @@ public final class AccessOperations {
 
     private static Verdict test(Call call) {
         Address on = call.get(Parameter.DESTINATION);
-        Ruling ruling = new PermissionQuery(call.get(USER), call.get(GROUP), call.get(PERMISSION), on.kind(), on.name())
+        Ruling ruling = new PermissionQuery(
+                        call.get(USER),
+                        call.get(GROUP),
+                        call.get(CLIENT_ID),
+                        call.get(PERMISSION),
+                        on.kind(),
+                        on.name())
                 .decide(call.rules(), call.get(LOOPBACK));
         return new Verdict(ruling.isAllowed(), ruling.reason());
     }

@@ -53,10 +53,11 @@ final class LeaderUsers {
 
     private static Map<String, Object> digests(Node node, String user) {
         AccessRules rules = node.settings().authenticator().access().rules();
-        List<String> bindings = rules.roles().stream()
-                .flatMap(role -> role.bindings().stream().map(group -> Json.text(List.of(role.name(), group))))
-                .toList();
-        // an external user depends on the bindings, and on having no local namesake
+        Stream<String> bound = rules.roles().stream()
+                .flatMap(role -> role.bindings().stream().map(group -> Json.text(List.of(role.name(), group))));
+        List<String> bindings =
+                Stream.concat(bound, rules.blocked().names().stream()).toList();
+        // an external user depends on the bindings and blocks, and on having no local namesake
         String ofUser = digest(rules, rules.findUser(user).stream(), rules.isLocalName(user) ? List.of() : bindings);
         return Map.of("all", digest(rules, rules.users().stream(), bindings), "user", ofUser);
     }

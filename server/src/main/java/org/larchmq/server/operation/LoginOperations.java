@@ -13,13 +13,15 @@ import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.message.Names;
 import org.larchmq.server.monitor.Node;
 import org.larchmq.server.security.Bindings;
+import org.larchmq.server.security.CertificateLogins;
 import org.larchmq.server.security.ExternalLogins;
 
 /** Operations for LDAP and OIDC logins: role bindings, and the test of a login. */
 @NullMarked
 public final class LoginOperations {
     private static final Parameter<String> ROLE = AccessOperations.ROLE;
-    private static final Parameter<String> GROUP = Parameter.text("group", "The group, as ldap:DN or oidc:GROUP.");
+    private static final Parameter<String> GROUP =
+            Parameter.text("group", "The group, as ldap:DN, oidc:GROUP or ca:SUBJECT.");
     private static final Parameter<String> USER =
             Parameter.text("user", "The login name, or $token for an access token.", Names.MAX_NAME_BYTES);
     private static final Parameter<String> PASSWORD = Parameter.text(
@@ -51,12 +53,14 @@ public final class LoginOperations {
 
     static List<Operation> all() {
         return List.of(
-                Operation.changing("role bind", "Give a role to the members of an LDAP or OIDC group.")
+                Operation.changing(
+                                "role bind",
+                                "Give a role to the members of an LDAP or OIDC group, or to the certificates of a CA.")
                         .shards(ShardPlan.METADATA)
                         .by(ConsoleRole.ADMIN)
                         .with(ROLE, GROUP)
                         .does(LoginOperations::bind),
-                Operation.changing("role unbind", "Take a role away from an LDAP or OIDC group.")
+                Operation.changing("role unbind", "Take a role away from a group or CA.")
                         .shards(ShardPlan.METADATA)
                         .by(ConsoleRole.ADMIN)
                         .with(ROLE, GROUP)
@@ -74,13 +78,18 @@ public final class LoginOperations {
     private static Outcome bind(Call call) {
         String binding = Bindings.normalize(call.get(GROUP));
         boolean hasSource = call.services().external().has(Bindings.sourceOf(binding));
+        Optional<String> caProblem = CertificateLogins.whyIneffective(
+                call.services().node().settings().authenticator(), binding);
         return AccessOperations.change(
-                call, describeBind(call.get(ROLE), binding, hasSource), rules -> rules.bind(call.get(ROLE), binding));
+                call,
+                describeBind(call.get(ROLE), binding, hasSource, caProblem),
+                rules -> rules.bind(call.get(ROLE), binding));
     }
 
-    public static String describeBind(String role, String binding, boolean hasSource) {
+    public static String describeBind(String role, String binding, boolean hasSource, Optional<String> caProblem) {
         return "Bound role '" + role + "' to " + binding
-                + (hasSource
+                + caProblem.map(why -> ". Warning: " + why).orElse("")
+                + (hasSource || Bindings.sourceOf(binding) == Source.CA
                         ? ""
                         : ". It takes effect once the broker runs with security." + Bindings.sourceOf(binding));
     }

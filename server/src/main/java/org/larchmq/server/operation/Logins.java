@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.WrongPasswords;
@@ -129,7 +131,7 @@ public final class Logins {
      * @param from where the request comes from; its user is not looked at
      * @throws AdminException UNAUTHENTICATED, TOO_MANY, or NOT_READY while the source is unavailable
      */
-    public Token logIn(Caller from, Map<String, Object> request, Optional<X509Certificate> certificate) {
+    public Token logIn(Caller from, Map<String, Object> request, List<X509Certificate> chain) {
         String user = USER.in(request);
         Login login;
         if (!CODE.in(request).isEmpty()) {
@@ -146,7 +148,8 @@ public final class Logins {
                 byPassword(from, user, PASSWORD.in(request));
             }
         } else if (TICKET.in(request).isEmpty()) {
-            login = loginOf(certified(from, certificate));
+            Identity certified = certified(from, chain);
+            login = certified.isExternal() ? externalLogin(certified) : loginOf(certified.user());
         } else {
             return redeem(from, TICKET.in(request));
         }
@@ -324,10 +327,13 @@ public final class Logins {
                         "get a new one with 'larchmq console'"));
     }
 
-    private String certified(Caller from, Optional<X509Certificate> certificate) {
-        return certificate
-                .flatMap(authenticator::userOf)
-                .filter(user -> !user.equals(Caller.OWNER))
+    private Identity certified(Caller from, List<X509Certificate> chain) {
+        AccessRules rules = authenticator.access().rules();
+        return authenticator
+                .identityOf(chain)
+                .filter(identity -> !identity.user().equals(Caller.OWNER))
+                // a fleet must not use up the tokens of the administrators
+                .filter(identity -> !identity.isExternal() || rules.consoleRole(from.as(identity)) != ConsoleRole.NONE)
                 .orElseThrow(() -> refused(
                         from,
                         AdminError.UNAUTHENTICATED.because(

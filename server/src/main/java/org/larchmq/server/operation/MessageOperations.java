@@ -275,7 +275,8 @@ public final class MessageOperations {
     private static Outcome send(Call call) {
         Address to = call.get(DESTINATION);
         MessageRef message = message(call);
-        call.change(changes -> changes.send(to.isTopic(), to.name(), message));
+        call.change(changes ->
+                changes.send(to.isTopic(), to.name(), message, call.caller().user()));
         String id = MessageLayout.messageId(message.producerId(), message.sequence());
         String due = call.get(DELAY).isZero() ? "" : ", due at " + Instant.ofEpochMilli(message.deliveryTimeMillis());
         return Outcome.of("Sent " + id + " to " + to + due, 1);

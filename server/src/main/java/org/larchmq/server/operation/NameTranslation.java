@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.NamePattern;
 import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.DestinationKind;
@@ -100,6 +101,14 @@ public final class NameTranslation {
         return isForSubscriptions
                 ? ". Warning: this covers no subscription queue; if it was written for ActiveMQ, name the topic, such as VirtualTopic.orders"
                 : "";
+    }
+
+    /** Like {@link #warningFor}, for the pattern of a grant. */
+    public static String warningForGrant(NamePattern pattern) {
+        return warningForPattern(pattern.toString())
+                + (pattern.needsUserAsClientId()
+                        ? ". It applies only to clients whose ID is their user's name; after a word ${user}, any ID counts"
+                        : "");
     }
 
     /** Like {@link #warningFor}, for the pattern of a setting. */

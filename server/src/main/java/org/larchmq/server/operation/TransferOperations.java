@@ -168,7 +168,11 @@ public final class TransferOperations {
 
     private static ImportedMessage.Result store(Call call) {
         String upload = call.get(UPLOAD);
-        List<ImportedMessage> messages = parse(call.get(LINES), !upload.isEmpty());
+        String sender =
+                call.services().access().populatesUserId() ? call.caller().user() : null;
+        List<ImportedMessage> messages = parse(call.get(LINES), !upload.isEmpty()).stream()
+                .map(message -> message.sentBy(sender))
+                .toList();
         byte[] part = Base64.getDecoder().decode(call.get(BYTES));
         if (upload.isEmpty() ? part.length > 0 : call.isDryRun() || messages.size() != (part.length > 0 ? 0 : 1)) {
             throw AdminError.BAD_REQUEST.because(

@@ -15,16 +15,23 @@ import org.larchmq.message.DestinationKind;
  *
  * @param user empty for an anonymous client
  * @param group makes the user an external one, and a member of this group
+ * @param clientId empty for a client whose ID is its user's name
  */
 @NullMarked
 public record PermissionQuery(
-        String user, Optional<String> group, Permission permission, DestinationKind kind, String name) {
+        String user,
+        Optional<String> group,
+        Optional<String> clientId,
+        Permission permission,
+        DestinationKind kind,
+        String name) {
     /** @throws IllegalArgumentException for an unknown local user or a malformed group */
     public Ruling decide(AccessRules rules, boolean isLoopback) {
         Identity identity = group.map(Bindings::normalize).map(this::memberOf).orElseGet(() -> local(rules));
         return rules.refusalOf(identity)
                 .map(reason -> new Ruling(false, reason))
-                .orElseGet(() -> rules.decide(new Caller(identity, "", "", isLoopback), permission, kind, name));
+                .orElseGet(() -> rules.decide(
+                        new Caller(identity, "", "", isLoopback, clientId.orElse(user)), permission, kind, name));
     }
 
     private Identity memberOf(String binding) {
@@ -41,7 +48,7 @@ public record PermissionQuery(
         if (rules.findUser(user).isEmpty()
                 && rules.roles().stream().anyMatch(role -> !role.bindings().isEmpty())) {
             throw new IllegalArgumentException(
-                    "there is no local user '" + user + "'; for an LDAP or OIDC user, name a group with --group");
+                    "there is no local user '" + user + "'; for an external user, name a group or CA with --group");
         }
         return Identity.local(rules.user(user).name());
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.larchmq.broker.access.AccessKey;
 import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.BlockList;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.User;
@@ -41,7 +42,7 @@ public final class RulesYaml {
 
     /** @throws IllegalArgumentException says what is wrong, and never quotes a verifier */
     public static AccessRules parse(String text) {
-        Map<String, Object> root = section(load(text), "the file", "users", "roles", "bindings");
+        Map<String, Object> root = section(load(text), "the file", "users", "roles", "bindings", "blocked");
         if (root.isEmpty()) throw new IllegalArgumentException("it is empty");
         Map<String, Object> users = section(root.get("users"), "users");
         List<Role> roles = new ArrayList<>();
@@ -53,10 +54,19 @@ public final class RulesYaml {
                 users.entrySet().stream()
                         .map(user -> user(user.getKey(), user.getValue()))
                         .toList(),
-                predatesRoles ? AccessRules.FRESH.roles() : roles);
+                predatesRoles ? AccessRules.FRESH.roles() : roles,
+                blocked(root.get("blocked")));
+        rules.blocked().names().forEach(rules::checkBlockable);
         for (var bound : section(root.get("bindings"), "bindings").entrySet())
             rules = bind(rules, bound.getKey(), bound.getValue());
         return rules;
+    }
+
+    private static BlockList blocked(Object node) {
+        if (isNull(node)) return BlockList.EMPTY;
+        if (node instanceof List<?> names && names.stream().allMatch(String.class::isInstance))
+            return BlockList.of(list(names));
+        throw new IllegalArgumentException("blocked must be a list of names, such as [pump7, pump8]");
     }
 
     /** Takes a list or a single group. A text is not split, since a DN has commas. */
@@ -185,6 +195,8 @@ public final class RulesYaml {
                 .build();
         Map<String, Object> root = new TreeMap<>(Map.of("roles", roles, "users", users));
         if (!bindings.isEmpty()) root.put("bindings", bindings); // release 0.3 refuses the key
+        if (!rules.blocked().names().isEmpty())
+            root.put("blocked", List.copyOf(rules.blocked().names()));
         return HEADING + new Dump(settings).dumpToString(root);
     }
 

@@ -1,6 +1,7 @@
 package org.larchmq.server.security;
 
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +47,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
     private final DecoyKey decoyKey; // null in a cluster, which has the secret in its log
     private final AuditFile audit;
     private final ExternalLogins external;
+    private final CertificateLogins certificates;
     private final SendingSessions sendingSessions = new SendingSessions();
     private final OwnerLogins ownerLogins = new OwnerLogins(System::nanoTime);
     private final PasswordChecks passwords = new PasswordChecks(this::verifierOf);
@@ -67,10 +69,13 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         store = isInCluster ? null : file;
         decoyKey = isInCluster ? null : new DecoyKey(settings.usersFile());
         storeDecoyKey();
+        certificates = new CertificateLogins(settings);
         external = new ExternalLogins(settings.external(), this::rules);
         audit = new AuditFile(settings.auditFile(), settings.auditBytes(), System::currentTimeMillis, this::isOperator);
         int everyMillis = isInCluster ? WARN_MILLIS : REFRESH_MILLIS;
         watch.scheduleWithFixedDelay(this::refresh, everyMillis, everyMillis, TimeUnit.MILLISECONDS);
+        if (settings.tlsFiles() != null)
+            watch.scheduleWithFixedDelay(certificates::reload, 0, CertificateLogins.RELOAD_SECONDS, TimeUnit.SECONDS);
         if (external.isConfigured())
             watch.scheduleWithFixedDelay(external.health()::probe, 0, SourceHealth.PROBE_SECONDS, TimeUnit.SECONDS);
     }
@@ -112,7 +117,9 @@ public final class Security implements Authenticator, Access, AutoCloseable {
                 old.usersFile(),
                 old.auditFile(),
                 old.auditBytes(),
-                old.external());
+                old.external(),
+                old.tlsFiles(),
+                old.populatesUserId());
     }
 
     @Override
@@ -124,13 +131,21 @@ public final class Security implements Authenticator, Access, AutoCloseable {
 
     @Override
     public CompletionStage<Identity> refresh(Identity identity) {
-        if (!identity.isExternal()) return CompletableFuture.completedFuture(identity);
+        if (!identity.isExternal() || identity.source() == Identity.Source.CA)
+            return CompletableFuture.completedFuture(identity);
         return external.logIn(identity.source(), configured -> configured.refresh(identity));
     }
 
     @Override
     public Map<String, String> sharedSettings() {
-        return new TreeMap<>(settings.external().shared());
+        Map<String, String> shared = new TreeMap<>(settings.external().shared());
+        shared.put("security.populateUserId", Boolean.toString(populatesUserId()));
+        return shared;
+    }
+
+    @Override
+    public boolean populatesUserId() {
+        return settings.populatesUserId();
     }
 
     @Override
@@ -221,12 +236,12 @@ public final class Security implements Authenticator, Access, AutoCloseable {
     }
 
     @Override
-    public Optional<String> userOf(X509Certificate certificate) {
-        if (settings.userFromSubject() == null) return Optional.empty();
-        return settings.userFromSubject()
-                .userOf(certificate.getSubjectX500Principal())
-                .flatMap(rules()::findUser)
-                .map(User::name);
+    public Optional<Identity> identityOf(List<X509Certificate> chain) {
+        return certificates.identityOf(chain, rules());
+    }
+
+    CertificateLogins certificates() {
+        return certificates;
     }
 
     // ---- rules

@@ -5,12 +5,14 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.larchmq.broker.access.Mechanism;
+import org.larchmq.tls.TlsFiles;
 
 /**
  * The settings about logins and the audit.
  *
  * @param userFromSubject finds the user in a client's certificate; null when certificates stand for no user
  * @param auditBytes      the size of all audit files together
+ * @param tlsFiles        has the CAs to which roles can be bound; null when certificates stand for no user
  */
 public record SecuritySettings(
         boolean allowsAnonymous,
@@ -19,7 +21,9 @@ public record SecuritySettings(
         Path usersFile,
         Path auditFile,
         long auditBytes,
-        ExternalSettings external) {
+        ExternalSettings external,
+        TlsFiles tlsFiles,
+        boolean populatesUserId) {
     public SecuritySettings {
         mechanisms = Collections.unmodifiableSet(new LinkedHashSet<>(mechanisms)); // with LDAP, the order matters
         if (auditBytes < 1 << 20 || auditBytes > 1 << 30)
@@ -34,6 +38,15 @@ public record SecuritySettings(
             Path usersFile,
             Path auditFile,
             long auditBytes) {
-        this(allowsAnonymous, mechanisms, userFromSubject, usersFile, auditFile, auditBytes, ExternalSettings.NONE);
+        this(
+                allowsAnonymous,
+                mechanisms,
+                userFromSubject,
+                usersFile,
+                auditFile,
+                auditBytes,
+                ExternalSettings.NONE,
+                null,
+                false);
     }
 }

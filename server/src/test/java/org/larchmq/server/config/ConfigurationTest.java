@@ -152,6 +152,7 @@ class ConfigurationTest {
         texts.put("security.anonymous", "false");
         texts.put("security.usersFile", "other.yaml");
         texts.put("security.mechanisms", "PLAIN");
+        texts.put("security.populateUserId", "true");
         texts.put("security.auditFile", "who.jsonl");
         texts.put("security.auditSize", "2MiB");
         texts.put("security.ldap.urls", "ldaps://h");
@@ -273,7 +274,9 @@ class ConfigurationTest {
                         DATA.resolve("other.yaml"),
                         DATA.resolve("who.jsonl"),
                         2 << 20,
-                        security.external()));
+                        security.external(),
+                        security.tlsFiles(),
+                        true));
     }
 
     @Test

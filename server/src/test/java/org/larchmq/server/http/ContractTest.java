@@ -265,6 +265,9 @@ class ContractTest {
             assertThat(ok(list).toString()).doesNotContain((String) key.get("secretKey"));
         ok("accesskey/delete", "accessKey", key.get("accessKey"));
         ok("user/remove", "user", "ann");
+        ok("user/block", "user", "ann");
+        assertThat(ok("user/blocked").toString()).contains("ann");
+        ok("user/unblock", "user", "ann");
         ok("role/remove", "role", "shop");
         ok("login", "ticket", ok("console").get("token"));
         ok("logout");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ class ExternalCredentialsTest {
     }
 
     private String logIn(Caller from, Object... request) {
-        return logins.logIn(from, Json.of(request), Optional.empty()).token();
+        return logins.logIn(from, Json.of(request), List.of()).token();
     }
 
     @Test

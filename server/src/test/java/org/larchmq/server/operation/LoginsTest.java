@@ -3,7 +3,7 @@ package org.larchmq.server.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +32,7 @@ class LoginsTest {
             nanos::get);
 
     private String logIn(Caller from, Object... request) {
-        return logins.logIn(from, Json.of(request), Optional.empty()).token();
+        return logins.logIn(from, Json.of(request), List.of()).token();
     }
 
     @Test
@@ -105,7 +105,7 @@ class LoginsTest {
         follower.beforeCheck = rulesWith("new");
         Logins logins = loginsOf(follower);
 
-        String token = logins.logIn(HERE, Json.of("user", "ann", "password", "new"), Optional.empty())
+        String token = logins.logIn(HERE, Json.of("user", "ann", "password", "new"), List.of())
                 .token();
 
         assertThat(logins.byToken(HERE, token).user()).isEqualTo("ann");
@@ -118,8 +118,7 @@ class LoginsTest {
         follower.beforeCheck = userExisted ? follower.rules : rulesWith("old");
         follower.afterCheck = rulesWith("new");
 
-        assertThatThrownBy(() ->
-                        loginsOf(follower).logIn(HERE, Json.of("user", "ann", "password", "old"), Optional.empty()))
+        assertThatThrownBy(() -> loginsOf(follower).logIn(HERE, Json.of("user", "ann", "password", "old"), List.of()))
                 .hasMessageContaining("invalid user name or password");
     }
 

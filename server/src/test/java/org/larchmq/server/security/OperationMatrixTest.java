@@ -63,7 +63,7 @@ class OperationMatrixTest {
             viewer   |              | mqtt session list, mqtt retained list
             operator |              | mqtt session delete, mqtt session purge, mqtt retained delete
             admin    |              | accesskey list, accesskey create, accesskey delete
-            admin    |              | reload, logs level, audit, user list, user set, user remove, role list, role add, role remove
+            admin    |              | reload, logs level, audit, user list, user set, user remove, user block, user unblock, user blocked, role list, role add, role remove
             admin    |              | role bind, role unbind, login test
             admin    |              | permission list, permission grant, permission revoke, permission test
             admin    |              | cluster status, cluster move, cluster drain, cluster remove, cluster upgrade

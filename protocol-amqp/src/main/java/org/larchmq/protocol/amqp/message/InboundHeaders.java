@@ -16,6 +16,7 @@ import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SenderStamp;
 import org.larchmq.protocol.amqp.message.OriginalSections.BodyForm;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.CopiedProperties;
@@ -151,7 +152,8 @@ final class InboundHeaders {
         }
         Set<String> copied = new HashSet<>();
         sent.forEach((name, value) -> {
-            if (CopiedProperties.IDENTIFIERS.isCopied(name, sent)) copied.add(name);
+            if (CopiedProperties.IDENTIFIERS.isCopied(name, sent) || name.equals(SenderStamp.VERIFIED))
+                copied.add(name);
             else builder.property(name, value);
         });
         if (!copied.isEmpty()) removeApplicationProperties(copied);

@@ -1,8 +1,10 @@
 package org.larchmq.protocol.amqp.message;
 
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.apache.qpid.protonj2.codec.EncodingCodes;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +12,9 @@ import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.SenderStamp;
 import org.larchmq.message.Trail;
+import org.larchmq.message.Utf8;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.CopiedProperties;
 import org.larchmq.protocol.message.MessageReader;
@@ -44,14 +48,27 @@ final class OutboundHeaders {
     void writeOriginal(OriginalSections original) {
         out.raw(original.annotations());
         Trail trail = message.trail();
-        if (trail != null && trail.outlivesExpiration() && original.properties().hasRemaining())
-            SectionEdits.writeWithoutExpiry(out, original.properties());
-        else out.raw(original.properties());
+        String sender = message.sender();
+        ByteBuffer properties =
+                sender == null ? original.properties() : SectionEdits.withUserId(original.properties(), userId(sender));
+        if (trail != null && trail.outlivesExpiration() && properties.hasRemaining())
+            SectionEdits.writeWithoutExpiry(out, properties);
+        else out.raw(properties);
         Map<String, Object> added = new LinkedHashMap<>(DeliveryProperties.of(trail, null));
         if (message.hasProperty(ExtensionRules::appliesToOneSend))
             added.putAll(CopiedProperties.IDENTIFIERS.echoes(message.properties()));
-        if (added.isEmpty()) out.raw(original.applicationProperties());
-        else SectionEdits.writeApplicationProperties(out, original.applicationProperties(), added);
+        if (sender != null) added.putAll(SenderStamp.propertiesOf(sender));
+        if (added.isEmpty()) {
+            out.raw(original.applicationProperties());
+            return;
+        }
+        Set<String> replaced = new HashSet<>(added.keySet());
+        if (sender != null) replaced.addAll(SenderStamp.REPLACED);
+        SectionEdits.writeApplicationProperties(out, original.applicationProperties(), replaced, added);
+    }
+
+    private static byte @Nullable [] userId(@Nullable String sender) {
+        return sender == null || sender.isEmpty() ? null : Utf8.encode(sender);
     }
 
     /** Writes the headers of a message that came over another protocol. */
@@ -63,7 +80,7 @@ final class OutboundHeaders {
         writeAnnotations(to, replyTo);
         int mark = out.section(SectionType.PROPERTIES).begin(EncodingCodes.LIST32);
         MessageIds.write(out, message.messageId());
-        out.value(null).value(Addresses.format(to)).value(message.type());
+        out.value(userId(message.sender())).value(Addresses.format(to)).value(message.type());
         out.value(replyTo == null ? null : Addresses.format(replyTo));
         MessageIds.write(out, message.correlationId());
         writeSymbol(

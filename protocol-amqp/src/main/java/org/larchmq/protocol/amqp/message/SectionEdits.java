@@ -6,10 +6,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.qpid.protonj2.codec.EncodingCodes;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Copies encoded sections with small changes. */
 @NullMarked
 final class SectionEdits {
+    private static final int USER_ID_FIELD = 1;
     private static final int EXPIRY_FIELD = 8;
 
     private SectionEdits() {}
@@ -22,15 +24,27 @@ final class SectionEdits {
 
     /** Clients discard expired messages, and a dead letter or a postponed message must reach them. */
     static void writeWithoutExpiry(AmqpWriter out, ByteBuffer properties) {
-        AmqpReader in = new AmqpReader(properties);
-        int mark = out.section(in.section()).begin(EncodingCodes.LIST32);
-        AmqpReader fields = in.list();
+        writeWithField(out, properties, EXPIRY_FIELD, null);
+    }
+
+    /** Returns the properties section with another user-id. The original may be absent. */
+    static ByteBuffer withUserId(ByteBuffer properties, byte @Nullable [] userId) {
+        return encode(out -> writeWithField(out, properties, USER_ID_FIELD, userId));
+    }
+
+    private static void writeWithField(AmqpWriter out, ByteBuffer properties, int index, @Nullable Object value) {
+        int mark = out.section(SectionType.PROPERTIES).begin(EncodingCodes.LIST32);
         int count = 0;
-        for (; fields.remaining() > 0; count++) {
-            ByteBuffer field = fields.raw();
-            if (count == EXPIRY_FIELD) out.value(null);
-            else out.raw(field);
+        if (properties.hasRemaining()) {
+            AmqpReader in = new AmqpReader(properties);
+            in.section();
+            for (AmqpReader fields = in.list(); fields.remaining() > 0; count++) {
+                ByteBuffer field = fields.raw();
+                if (count == index) out.value(value);
+                else out.raw(field);
+            }
         }
+        for (; value != null && count <= index; count++) out.value(count == index ? value : null);
         out.end(mark, count);
     }
 

@@ -35,7 +35,8 @@ public final class OutboundMessage {
         sentMillis = nowMillis;
         topic = retained.topic();
         header = retained.header();
-        conversion = at -> OutboundProperties.forwarded(retained.properties(), retained.expirationMillis(), null, at);
+        conversion = at -> OutboundProperties.forwarded(
+                retained.properties(), retained.expirationMillis(), null, retained.sender(), at);
         body = null;
         parts = retained::payload;
         payloadBytes = retained.payloadBytes();
@@ -56,8 +57,8 @@ public final class OutboundMessage {
             var original = Publication.Header.decode(new ByteReader(opaque));
             original.properties().checkStrings(); // any producer can write an opaque field
             header = original;
-            conversion =
-                    at -> OutboundProperties.forwarded(original.properties(), stored.expirationMillis(), trail, at);
+            conversion = at -> OutboundProperties.forwarded(
+                    original.properties(), stored.expirationMillis(), trail, stored.sender(), at);
         }
         if (!canStream(stored)) {
             boolean isMap = stored.bodyType() == MessageLayout.BODY_MAP;

@@ -16,6 +16,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SenderStamp;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
@@ -31,9 +32,14 @@ final class OutboundProperties {
 
     /** For a message that was published with MQTT. */
     static PublishProperties forwarded(
-            PublishProperties original, long expirationMillis, @Nullable Trail trail, long nowMillis) {
+            PublishProperties original,
+            long expirationMillis,
+            @Nullable Trail trail,
+            @Nullable String sender,
+            long nowMillis) {
         List<PublishProperties.User> user = new ArrayList<>(0);
         for (var each : original.user()) add(user, each.name(), each.value());
+        addSender(user, sender);
         addTrail(user, trail);
         long seconds = secondsLeft(expirationMillis, nowMillis);
         if (original.expirySeconds() >= 0) seconds = Math.min(seconds, original.expirySeconds());
@@ -61,6 +67,7 @@ final class OutboundProperties {
         List<PublishProperties.User> user = new ArrayList<>(0);
         add(user, "JMSType", stored.type());
         properties.forEach((name, value) -> add(user, name, TextProperties.textOf(value)));
+        addSender(user, stored.sender());
         addTrail(user, stored.trail());
         Address replyTo = stored.replyTo();
         if (replyTo != null) Names.checkName(replyTo.name());
@@ -94,6 +101,11 @@ final class OutboundProperties {
         user.add(new PublishProperties.User(string(name, name), text));
         String echo = TextProperties.echoOf(name);
         if (echo != null) user.add(new PublishProperties.User(echo, text));
+    }
+
+    private static void addSender(List<PublishProperties.User> user, @Nullable String sender) {
+        if (sender != null && !sender.isEmpty())
+            user.add(new PublishProperties.User(SenderStamp.USER_ID, string(SenderStamp.USER_ID, sender)));
     }
 
     /** The trail of a wildcard match only repeats the topic. */

@@ -5,11 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SenderStamp;
 
 /**
  * An application message of MQTT. Nobody may modify the bytes of its payload. In the stored form, strings have a length of 2 bytes:
@@ -65,6 +69,35 @@ public record Publication(
     /** Names the publisher, and starts the expiry interval. */
     public Publication publishedBy(String clientId, long nowMillis) {
         return new Publication(topic, payload, qos, retain, properties, clientId, nowMillis);
+    }
+
+    /**
+     * Returns the copy to retain. It has the authenticated sender in a user property that no publisher can supply.
+     *
+     * @param sender null if the broker does not name senders
+     */
+    public Publication sentBy(@Nullable String sender) {
+        List<PublishProperties.User> user = new ArrayList<>(properties.user());
+        user.removeIf(each -> each.name().equals(SenderStamp.VERIFIED));
+        if (sender != null) user.add(new PublishProperties.User(SenderStamp.VERIFIED, MqttStrings.escape(sender)));
+        var changed = new PublishProperties(
+                properties.isText(),
+                properties.expirySeconds(),
+                properties.contentType(),
+                properties.responseTopic(),
+                properties.correlationData(),
+                user);
+        return new Publication(topic, payload, qos, retain, changed, publisher, publishedMillis);
+    }
+
+    /** The sender of a retained copy; see {@link #sentBy}. */
+    @Nullable
+    String sender() {
+        return properties.user().stream()
+                .filter(each -> each.name().equals(SenderStamp.VERIFIED))
+                .map(PublishProperties.User::value)
+                .findFirst()
+                .orElse(null);
     }
 
     public Publication expiringAfter(long seconds) {

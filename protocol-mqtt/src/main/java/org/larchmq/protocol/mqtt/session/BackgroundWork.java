@@ -39,7 +39,7 @@ final class BackgroundWork {
                 job,
                 () -> services.leadership()
                         .openSessionAs(
-                                will.caller(),
+                                will.caller().withClientId(clientId),
                                 "the will of '" + clientId + "'",
                                 opened -> {
                                     job.internal = opened;

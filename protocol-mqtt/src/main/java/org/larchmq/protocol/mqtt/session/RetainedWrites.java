@@ -41,7 +41,11 @@ public final class RetainedWrites {
      */
     public Write begin(Publication message, EdgeSession sender) {
         var write = new Write(
-                sender, message.topic(), message.payload().hasRemaining() ? reserve(withDefaultExpiry(message)) : null);
+                sender,
+                message.topic(),
+                message.payload().hasRemaining()
+                        ? reserve(withDefaultExpiry(message).sentBy(sender.stampedUser()))
+                        : null);
         ArrayDeque<Write> writes = byTopic.computeIfAbsent(message.topic(), absent -> new ArrayDeque<>(1));
         Write previous = writes.peekLast();
         if (previous != null)

@@ -19,6 +19,7 @@ import org.larchmq.message.ImplicitGroup;
 import org.larchmq.message.MessageKeys;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.OptionalHeaders;
+import org.larchmq.message.SenderStamp;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.CopiedProperties;
 import org.larchmq.protocol.message.MessageBuilder;
@@ -160,7 +161,10 @@ public final class StoredForm {
                 opaque == null || opaque.remaining() < Integer.BYTES
                         ? ByteBuffer.allocate(0)
                         : opaque.position(Integer.BYTES));
-        properties.putAll(extras.map(SYSTEM_PROPERTIES));
+        // any producer can write an opaque field
+        extras.map(SYSTEM_PROPERTIES).forEach((name, value) -> {
+            if (!SenderStamp.REPLACED.contains(name)) properties.put(name, value);
+        });
         Trail trail = stored.trail();
         if (trail != null && (trail.isDeadLetter() || trail.attempts() > 0)) readFailure(trail, properties);
         long deliveryMillis = stored.stored().deliveryTimeMillis();

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SenderStamp;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.JsonBody;
 import org.larchmq.protocol.message.MessageReader;
@@ -68,6 +69,8 @@ public final class OutboundMessage {
         Map<String, @Nullable Object> properties = message.properties();
         addHeaders(frame, message, envelope, destinations);
         describeBody(frame, message, properties, stream != null, bodyBytesLeft);
+        if (properties.remove(SenderStamp.VERIFIED) != null)
+            frame.header(SenderStamp.USER_ID, textOf(properties.remove(SenderStamp.USER_ID)));
         addProperties(frame, properties);
         head = frame.encodeHead();
     }

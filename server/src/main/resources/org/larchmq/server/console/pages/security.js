@@ -76,7 +76,7 @@ const roles = () => section('Roles', list('role list', {
         title: ['Bind a group to ', foreign(role)],
         help: 'All members of the LDAP or OIDC group get this role.',
         values: {role},
-        fields: [field('group', 'Group (ldap:DN or oidc:GROUP)', {required: true, placeholder: 'oidc:mq-admins'})],
+        fields: [field('group', 'Group (ldap:DN, oidc:GROUP or ca:SUBJECT)', {required: true, placeholder: 'oidc:mq-admins'})],
       }),
       !builtIn && action('Remove', 'role remove', {values: {role}, destroys: true}),
       action('Grant', 'permission grant', {
@@ -109,7 +109,7 @@ export function Security({values: {user, group, permission, destination, loopbac
     section('Test authorization', [
       filters('Test',
         ['user', 'User', {required: true}],
-        ['group', 'Group of an external user', {placeholder: 'ldap:DN or oidc:GROUP'}],
+        ['group', 'Group of an external user', {placeholder: 'ldap:DN, oidc:GROUP or ca:SUBJECT'}],
         ['permission', 'Permission', {options: PERMISSIONS}],
         ['destination', 'Destination', {required: true, placeholder: 'orders.eu'}],
         ['loopback', 'From', {options: [['', 'A remote host'], ['true', 'Loopback']]}]),

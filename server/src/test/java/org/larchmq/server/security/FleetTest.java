@@ -1,0 +1,272 @@
+package org.larchmq.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.larchmq.protocol.mqtt.MqttTestClient.v5;
+
+import jakarta.jms.JMSContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.protocol.mqtt.MqttTestClient;
+import org.larchmq.protocol.mqtt.MqttTestClient.Connect;
+import org.larchmq.protocol.mqtt.MqttTestClient.Publication;
+import org.larchmq.protocol.stomp.StompTestClient;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.tls.CurrentTls;
+import org.larchmq.tls.TlsFiles;
+
+/** Devices that get their role from a CA. Main has a follower, and the topics below {@code ids} are on shard b. */
+@Tag("slow")
+@Timeout(180)
+class FleetTest {
+    private static final String BINDING = "ca:CN=Devices, O=Example";
+    private static final TestCertificate DEVICES = TestCertificate.root("CN=Devices,O=Example");
+    private static final TestCertificate FACTORY = DEVICES.subordinate("CN=Factory 2");
+    private static final TestCertificate OFFICE = TestCertificate.root("CN=Office,EMAILADDRESS=it@example.com");
+
+    @TempDir
+    private static Path directory;
+
+    private static Path trust;
+    private static String[] settings;
+    private static AdministeredBroker main;
+    private static AdministeredBroker follower;
+    private static AdministeredBroker shard;
+
+    @BeforeAll
+    static void start() throws Exception {
+        trust = Files.writeString(directory.resolve("trust.pem"), DEVICES.certificatePem() + OFFICE.certificatePem());
+        settings = new String[] {
+            "mqtt.tlsPort=0",
+            "stomp.tlsPort=0",
+            "amqp.tlsPort=0",
+            "security.anonymous=false",
+            "security.populateUserId=true",
+            "tls.certificate=" + OFFICE.issue("localhost").write(directory.resolve("broker.pem")),
+            "tls.trust=" + trust,
+            "tls.clientCertificates=asked",
+            "tls.userFromSubject=CN=${user}"
+        };
+        main = AdministeredBroker.leader(directory.resolve("main"), settings);
+        follower = main.follower(directory.resolve("follower"), settings);
+        shard = main.shard("b", directory.resolve("b"), settings);
+        SecuredBroker.await(
+                () -> main.larchmq("placement", "set", "ids.>", "--shards=b").exitCode() == 0);
+        run("role", "add", "device");
+        run("permission", "grant", "device", "send,consume,create", "topic://devices.${user}.#");
+        run("permission", "grant", "device", "send,consume,create", "topic://ids.${clientid}.#");
+        assertThat(run("role", "bind", "device", BINDING)).doesNotContain("Warning");
+        run("user", "add", "backend", "--no-password"); // has the role loopback
+    }
+
+    @AfterAll
+    static void stop() {
+        shard.close();
+        follower.close();
+        main.close();
+    }
+
+    private static String run(String... words) {
+        var ran = main.larchmq(words);
+        assertThat(ran.exitCode()).as(ran.err()).isZero();
+        return ran.out();
+    }
+
+    private static SSLContext context(TestCertificate own) throws Exception {
+        return new CurrentTls(TlsFiles.of(own.write(directory.resolve("client.pem")), null, trust))
+                .read()
+                .context();
+    }
+
+    private static MqttTestClient connect(AdministeredBroker to, TestCertificate own, Connect connect)
+            throws Exception {
+        var client = new MqttTestClient(
+                context(own).getSocketFactory().createSocket("127.0.0.1", to.protocolPort("mqtt.tlsPort")));
+        try {
+            client.login(connect);
+            return client;
+        } catch (RuntimeException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    private static MqttTestClient backend(String filter) throws Exception {
+        MqttTestClient client = connect(main, DEVICES.issue("backend"), v5(""));
+        client.subscribe(filter, 1);
+        return client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"devices", "ids"})
+    void eachDeviceReachesOnlyItsOwnTopicsThroughAnyBroker(String root) throws Exception {
+        List<String> names = List.of("pump7", "pump7.plant.example", "pump7@plant.example", "*");
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i);
+            try (var device = connect(List.of(main, follower, shard).get(i % 3), FACTORY.issue(name), v5(name))) {
+                for (String other : Stream.concat(names.stream(), Stream.of("pump7/plant/example"))
+                        .toList()) {
+                    if ((other + "/").startsWith(name + "/")) continue;
+                    assertThatThrownBy(() -> device.subscribe(root + "/" + other + "/#", 1))
+                            .hasMessageContaining("lacks the permission");
+                    assertThatThrownBy(() -> device.publish(root + "/" + other + "/state", "forged", 1))
+                            .hasMessageContaining("lacks the permission");
+                }
+                assertThatThrownBy(() -> device.subscribe(root + "/+/state", 1))
+                        .hasMessageContaining("lacks the permission");
+                device.subscribe(root + "/" + name + "/#", 1);
+                device.publish(root + "/" + name + "/state", "on", 1);
+                assertThat(device.take().userProperty("JMSXUserID")).isEqualTo(name);
+            }
+        }
+        assertThat(main.items("user list")).extracting("user").doesNotContainAnyElementsOf(names);
+    }
+
+    @Test
+    void aDeviceCannotTakeTheClientIdOfAnother() {
+        assertThatThrownBy(
+                        () -> connect(main, DEVICES.issue("door1"), v5("door2").persistent()))
+                .hasMessageContaining("use the id 'door1'");
+    }
+
+    @Test
+    void aWillHasThePermissionsAndTheNameOfItsDevice() throws Exception {
+        try (var watcher = backend("ids/door3/will")) {
+            connect(follower, FACTORY.issue("door3"), v5("door3").will(Publication.of("ids/door3/will", "gone", 1)))
+                    .close();
+            assertThat(watcher.take().userProperty("JMSXUserID")).isEqualTo("door3");
+        }
+    }
+
+    @Test
+    void theOtherProtocolsAdmitADeviceToo() throws Exception {
+        TestCertificate own = FACTORY.issue("hub.1");
+        var amqp = new JmsConnectionFactory("amqps://localhost:" + follower.protocolPort("amqp.tlsPort"));
+        amqp.setClientID("user://hub.1/amqp");
+        amqp.setSslContext(context(own));
+        var java = new LarchConnectionFactory("tls://localhost:" + main.tlsPort() + "?trust=" + trust + "&certificate="
+                + own.write(directory.resolve("hub.pem")));
+        try (var watcher = backend("+/hub.1/state");
+                JMSContext overAmqp = amqp.createContext();
+                JMSContext overJava = java.createContext(JMSContext.SESSION_TRANSACTED);
+                var stomp = new StompTestClient(context(own)
+                        .getSocketFactory()
+                        .createSocket("127.0.0.1", shard.protocolPort("stomp.tlsPort")))) {
+            overJava.setClientID("hub.1");
+            for (String topic : List.of("ids.hub/1.state", "devices.hub/1.state"))
+                overJava.createProducer().send(overJava.createTopic(topic), "across shards");
+            overJava.commit();
+            overAmqp.createProducer().send(overAmqp.createTopic("devices.hub/1.state"), "on");
+            stomp.login();
+            stomp.send("/topic/devices.hub/1.state", "on");
+            for (int i = 0; i < 4; i++)
+                assertThat(watcher.take().userProperty("JMSXUserID")).isEqualTo("hub.1");
+        }
+    }
+
+    @Test
+    void anotherTrustedCaGetsNoRoleEvenUnderTheNameOfTheBoundOne() {
+        for (TestCertificate issuer : List.of(OFFICE, OFFICE.subordinate("CN=Devices,O=Example")))
+            assertThatThrownBy(() -> connect(follower, issuer.issue("door4"), v5("door4")))
+                    .hasMessageContaining("maps to no user");
+    }
+
+    @Test
+    void onlySignaturesOfCasLeadToATrustedOne() {
+        var authorities = new TrustedAuthorities(List.of(DEVICES.certificate(), FACTORY.certificate()));
+        assertThat(authorities.above(List.of(FACTORY.issue("a").certificate())))
+                .containsExactlyInAnyOrder("cn=factory 2", "cn=devices,o=example");
+        assertThat(authorities.above(DEVICES.issue("a").issue("b").chain())).isEmpty();
+        assertThat(authorities.above(
+                        List.of(OFFICE.issue("a").certificate(), FACTORY.certificate(), DEVICES.certificate())))
+                .isEmpty();
+    }
+
+    @Test
+    void aDeviceNeverBecomesAUserWithAPasswordOrTheOwner() throws Exception {
+        main.call("user set", "user", "adm", "roles", List.of("admin"));
+        main.setPassword("adm", main.password);
+        assertThatThrownBy(() -> connect(main, DEVICES.issue("adm"), v5("adm")))
+                .hasMessageContaining("name of a local user");
+        assertThatThrownBy(() -> connect(main, DEVICES.issue("adm"), v5("adm").user("adm", "guess")))
+                .hasMessageContaining("invalid user name or password");
+        assertThatThrownBy(() -> connect(main, DEVICES.issue("$local"), v5("owner")))
+                .hasMessageContaining("maps to no user");
+        connect(main, DEVICES.issue("adm"), v5("adm").user("adm", main.password))
+                .close();
+    }
+
+    @Test
+    void aBlockEndsTheConnectionAndKeepsOnlyThatDeviceOut() throws Exception {
+        TestCertificate stolen = FACTORY.issue("door5");
+        try (var device = connect(shard, stolen, v5("door5").persistent());
+                var other = connect(shard, FACTORY.issue("door6"), v5("door6"))) {
+            device.subscribe("ids/door5/#", 1);
+            follower.call("user block", "user", "door5");
+            assertThatThrownBy(() -> connect(follower, stolen, v5("door5"))).hasMessageContaining("is blocked");
+            assertThat(device.awaitClosed().toString()).contains("is blocked");
+            other.publish("ids/door6/state", "on", 1);
+        }
+        assertThat(run("user", "blocked")).contains("door5");
+        assertThat(main.larchmq("permission", "test", "door5", "send", "topic://ids.door5", "--group", BINDING)
+                        .out())
+                .contains("is blocked");
+        assertThat(main.larchmq("user", "block", "backend").err()).contains("user remove");
+        assertThat(main.larchmq("user", "add", "door5", "--no-password").err()).contains("user unblock");
+
+        run("user", "unblock", "door5");
+        try (var renewed = connect(main, DEVICES.issue("door5"), v5("door5").persistent())) {
+            assertThat(renewed.connAck().sessionPresent()).isTrue();
+        }
+    }
+
+    @Test
+    void aBindingThatMatchesNoCaNamesThoseThatWould() throws Exception {
+        String office = "ca:cn=office,emailaddress=it@example.com";
+        assertThat(run("role", "bind", "device", "ca:CN=Office")).contains("no effect", "'" + office + "'");
+        SecuredBroker.await(() -> main.larchmq("check", "bindings").out().contains("no effect"));
+        run("role", "unbind", "device", "ca:CN=Office");
+
+        run("role", "bind", "device", office);
+        try (var device = connect(main, OFFICE.issue("printer"), v5("printer"))) {
+            run("role", "unbind", "device", office);
+            assertThat(device.awaitClosed().toString()).contains("no role is bound");
+        }
+    }
+
+    @Test
+    void aRestoredBackupHasTheBindingAndTheBlocks() throws Exception {
+        run("user", "block", "007");
+        Path backup = directory.resolve("backup");
+        run("backup", "--all-shards", backup.toString());
+        assertThat(AdministeredBroker.run(
+                                "user",
+                                "block",
+                                "door7",
+                                "--data",
+                                backup.resolve("main").toString())
+                        .out())
+                .contains("Blocked");
+        try (var restored = new AdministeredBroker(backup.resolve("main"), settings).start()) {
+            for (String name : List.of("007", "door7"))
+                assertThatThrownBy(() -> connect(restored, DEVICES.issue(name), v5(name)))
+                        .hasMessageContaining("is blocked");
+            try (var device = connect(restored, DEVICES.issue("door8"), v5("door8"))) {
+                device.publish("devices/door8/state", "on", 1);
+            }
+        }
+    }
+}
