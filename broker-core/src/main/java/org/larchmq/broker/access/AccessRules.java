@@ -28,7 +28,7 @@ public final class AccessRules {
     public static final AccessRules FRESH =
             of(List.of(), List.of(new Role(Role.LOOPBACK, List.of(Grant.of("all", "#")))));
 
-    private static final int MAX_USERS = 10_000;
+    private static final int MAX_USERS = 50_000;
     private static final int MAX_ROLES = 1_000;
 
     private final Map<String, User> users;

@@ -24,6 +24,7 @@ import org.larchmq.broker.access.Ruling;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.administration.Changes;
 import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -292,7 +293,9 @@ public final class AccessOperations {
 
     static Outcome change(Call call, String summary, UnaryOperator<AccessRules> change) {
         call.services().node().administrator(); // only the leader of a cluster can store rules
-        Node.await(call.services().access().change(change).exceptionally(failure -> {
+        HeapLimit heap = call.services().node().settings().limits().heap();
+        UnaryOperator<AccessRules> limited = rules -> UserCapacity.check(heap, rules, change.apply(rules));
+        Node.await(call.services().access().change(limited).exceptionally(failure -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause instanceof TimeoutException) {
                 throw AdminError.NO_ANSWER.because(
