@@ -3706,6 +3706,12 @@ paths:
           minimum: 0
           maximum: 9223372036854775807
           default: 0
+      - name: names
+        in: query
+        required: false
+        schema:
+          description: The hashes are the names of dormant topics, instead of their IDs.
+          type: boolean
       - name: shard
         in: query
         required: false
@@ -3741,6 +3747,9 @@ paths:
                   description: The hashes of the IDs, 16 bytes each.
                   type: string
                   maxLength: 262144
+                names:
+                  description: The hashes are the names of dormant topics, instead of their IDs.
+                  type: boolean
                 shard:
                   description: Only on this shard.
                   type: string
@@ -6925,11 +6934,14 @@ components:
       required:
       - exists
       - hasIds
+      - hasDormantTopics
       - retainedBytes
       properties:
         exists:
           type: boolean
         hasIds:
+          type: boolean
+        hasDormantTopics:
           type: boolean
         retainedBytes:
           type: integer

@@ -247,6 +247,11 @@ public final class Administrator {
                 .slice(Listings.find(state, isTopic, name).id(), from, maxIds);
     }
 
+    /** Like {@link #deduplicationIds}, for the names of dormant topics. */
+    public DeduplicationWindows.Slice dormantTopics(long from, int maxIds) {
+        return shard.state().deduplicationWindows().slice(DeduplicationWindows.DORMANT_TOPICS, from, maxIds);
+    }
+
     /** Like {@link #deduplicationIds}, for the {@link RetiredIds}. */
     public DeduplicationWindows.Slice retiredIds(long from, int maxIds) {
         return shard.state().deduplicationWindows().slice(RetiredIds.WINDOW, from, maxIds);

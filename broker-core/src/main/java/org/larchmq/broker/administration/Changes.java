@@ -42,6 +42,7 @@ import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.BacklogDeletion;
+import org.larchmq.broker.topology.DormantTopics;
 import org.larchmq.broker.topology.TopicQueues;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
@@ -106,6 +107,10 @@ public final class Changes {
     /** Deletes a destination that nobody uses; returns how many messages it had. */
     public CompletableFuture<Long> delete(boolean isTopic, String name, boolean dryRun) {
         return committed(() -> {
+            if (isDormant(isTopic, name)) {
+                if (!dryRun) rooms.topology().destinations().dormant().forget(name);
+                return 0L;
+            }
             Destination destination = Listings.find(state, isTopic, name);
             rooms.topology().removal().checkUnused(destination);
             long messages = destination.unsettledMessages() + destination.delayedMessages();
@@ -113,6 +118,14 @@ public final class Changes {
             if (!dryRun) rooms.topology().removal().delete(destination);
             return messages;
         });
+    }
+
+    /** Whether a name stands only for a topic that was deleted as unused. */
+    public boolean isDormant(boolean isTopic, String name) {
+        return isTopic
+                && state.find(true, name) == null
+                && state.patterns().find(name) == null
+                && rooms.topology().destinations().dormant().contains(name);
     }
 
     /** Counts the messages that only retention keeps, in a queue or in a topic without subscriptions. */
@@ -194,8 +207,9 @@ public final class Changes {
     public CompletableFuture<Answer> pause(boolean isTopic, String name, boolean paused, boolean mayUseReserve) {
         return done(() -> {
             // main holds the settings also of destinations that exist only on other shards
-            Destination destination =
-                    ownership.isSharded() ? state.find(isTopic, name) : Listings.find(state, isTopic, name);
+            Destination destination = ownership.isSharded() || isDormant(isTopic, name)
+                    ? state.find(isTopic, name)
+                    : Listings.find(state, isTopic, name);
             if (DestinationPattern.hasWildcard(name)) {
                 throw new IllegalArgumentException((isTopic ? "topic '" : "queue '") + name + "'"
                         + " has a wildcard in its name, so it cannot be paused individually; set 'paused' for a"
@@ -247,16 +261,15 @@ public final class Changes {
     public CompletableFuture<Answer> send(boolean isTopic, String name, MessageRef message, String sender) {
         return errand(errand -> {
             ownership.requireOwner(isTopic, name, message);
-            Destination destination = Listings.find(state, isTopic, name);
+            DestinationKind kind = isDormant(isTopic, name)
+                    ? DestinationKind.TOPIC
+                    : Listings.find(state, isTopic, name).kind();
             BrokerSession session = door.open(Errand.login(), errand);
             try {
                 session.client().sendAs(sender);
                 session.followRoutes();
                 session.openRouted(
-                        REQUEST,
-                        destination.kind(),
-                        name,
-                        ownership.published().route(name).version());
+                        REQUEST, kind, name, ownership.published().route(name).version());
                 errand.opened().ifPresent(opened -> session.send(1, opened.destination(), message));
             } finally {
                 session.ended();
@@ -313,6 +326,14 @@ public final class Changes {
     /** See {@link MessageImporter#importRetiredIds}. */
     public CompletableFuture<Long> importRetiredIds(byte[] fingerprints) {
         return committed(() -> importer.importRetiredIds(fingerprints));
+    }
+
+    /** See {@link DormantTopics#importNames}. It leaves out none, and so completes with 0. */
+    public CompletableFuture<Long> importDormantTopics(byte[] fingerprints) {
+        return committed(() -> {
+            rooms.topology().destinations().dormant().importNames(fingerprints);
+            return 0L;
+        });
     }
 
     /** See {@link MessageImporter#importIds}. */

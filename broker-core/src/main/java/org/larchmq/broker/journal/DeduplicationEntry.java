@@ -32,11 +32,17 @@ public sealed interface DeduplicationEntry extends Entry {
     EntryKind IDS_RETIRED = new EntryKind(
                     124,
                     "IDS_RETIRED",
-                    "ids 4, fingerprints 16 each: ids of an unused on-demand topic, combined with its name, enter the window 2147483647",
+                    "ids 4, fingerprints 16 each: ids of an unused topic, combined with its name, enter the window 2147483647",
                     IdsRetired::decode)
             .since(FeatureLevel.V3);
+    EntryKind ID_ERASED = new EntryKind(
+                    126,
+                    "ID_ERASED",
+                    "destinationId 4, number 8: the fingerprint with this number in a window becomes zeros",
+                    in -> new IdErased(in.getInt(), in.getLong()))
+            .since(FeatureLevel.V4);
 
-    List<EntryKind> KINDS = List.of(WINDOW_TRIMMED, WINDOW_COPIED, DUPLICATES_DROPPED, IDS_RETIRED);
+    List<EntryKind> KINDS = List.of(WINDOW_TRIMMED, WINDOW_COPIED, DUPLICATES_DROPPED, IDS_RETIRED, ID_ERASED);
 
     /** The destination id of a dropped duplicate. No destination has it, so the message is published nowhere. */
     int NOWHERE = 0;
@@ -73,6 +79,19 @@ public sealed interface DeduplicationEntry extends Entry {
             List<Fingerprint> ids = new ArrayList<>();
             for (int left = in.getCount(Fingerprint.BYTES); left > 0; left--) ids.add(Fingerprint.decode(in));
             return new IdsRetired(ids);
+        }
+    }
+
+    /** Takes one fingerprint out of a window. The others keep their numbers. */
+    record IdErased(int destinationId, long number) implements DeduplicationEntry {
+        @Override
+        public EntryKind kind() {
+            return ID_ERASED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putInt(destinationId).putLong(number);
         }
     }
 

@@ -151,8 +151,8 @@ final class MoveBatch {
         append(taker, out -> Parcel.append(out, new Parcel.Ids(DestinationRef.of(destination), ids)));
     }
 
-    void addRetiredIds(String taker, List<Fingerprint> ids) {
-        append(taker, out -> Parcel.appendRetired(out, ids));
+    void addRetiredIds(String taker, int window, List<Fingerprint> ids) {
+        append(taker, out -> Parcel.appendRetired(out, window, ids));
     }
 
     private void append(String taker, Consumer<ByteWriter> item) {

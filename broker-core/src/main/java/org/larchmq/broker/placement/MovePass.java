@@ -55,6 +55,7 @@ final class MovePass {
         private final Map<Lane, Rows> lanes = new WeakHashMap<>();
         private final Map<Destination, Long> ids = new WeakHashMap<>();
         private final Map<String, Long> retiredIdsByTaker = new HashMap<>();
+        private final Map<String, Long> dormantTopicsByTaker = new HashMap<>();
         /** Running consumers are left alone until the messages without any have moved. */
         private boolean holdsConsumers;
     }
@@ -104,7 +105,11 @@ final class MovePass {
         // first, so that a message which becomes due meanwhile is found in its lane
         if (!targets.isBeforeSwitch()) tasks.add(this::moveDelayed);
         for (Destination destination : core.state().destinations()) tasks.add(batch -> plan(destination));
-        for (String taker : targets.takersOfRetiredIds()) tasks.add(batch -> copyRetiredIds(taker, batch));
+        for (String taker : targets.takersOfRetiredIds()) {
+            tasks.add(batch -> copyRetiredIds(taker, RetiredIds.WINDOW, bookmarks.retiredIdsByTaker, batch));
+            tasks.add(batch ->
+                    copyRetiredIds(taker, DeduplicationWindows.DORMANT_TOPICS, bookmarks.dormantTopicsByTaker, batch));
+        }
     }
 
     boolean isFinished() {
@@ -195,14 +200,14 @@ final class MovePass {
         return false;
     }
 
-    private boolean copyRetiredIds(String taker, MoveBatch batch) {
+    private boolean copyRetiredIds(String taker, int window, Map<String, Long> copiedByTaker, MoveBatch batch) {
         DeduplicationWindows windows = core.state().deduplicationWindows();
-        long from = bookmarks.retiredIdsByTaker.getOrDefault(taker, 0L);
-        long end = windows.nextNumber(RetiredIds.WINDOW);
+        long from = copiedByTaker.getOrDefault(taker, 0L);
+        long end = windows.nextNumber(window);
         if (from >= end || !canReach(taker)) return true;
-        DeduplicationWindows.Slice slice = windows.slice(RetiredIds.WINDOW, from, IDS_PER_ITEM);
-        batch.addRetiredIds(taker, DeduplicationWindows.decode(slice.fingerprints()));
-        bookmarks.retiredIdsByTaker.put(taker, slice.next() == 0 ? end : slice.next());
+        DeduplicationWindows.Slice slice = windows.slice(window, from, IDS_PER_ITEM);
+        batch.addRetiredIds(taker, window, DeduplicationWindows.decode(slice.fingerprints()));
+        copiedByTaker.put(taker, slice.next() == 0 ? end : slice.next());
         return false;
     }
 

@@ -29,6 +29,7 @@ import org.larchmq.broker.retry.GroupTopicRegistry;
 import org.larchmq.broker.send.MessageImporter;
 import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.sharding.CallResult;
+import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.RetiredIds;
 import org.larchmq.broker.state.ShardState;
@@ -92,6 +93,7 @@ final class MoveReceiver {
                 store(new ParcelIndex(source, batchId, i), parcel.messages().get(i));
             parcel.ids().forEach(ids -> merge(open(ids.destination()).id(), ids.fingerprints()));
             parcel.retiredIds().forEach(ids -> merge(RetiredIds.WINDOW, ids));
+            parcel.dormantTopics().forEach(names -> merge(DeduplicationWindows.DORMANT_TOPICS, names));
         } else {
             importer.upload(uploadId(source, batchId), bodyOffset, in.getBytes(in.remaining()));
         }

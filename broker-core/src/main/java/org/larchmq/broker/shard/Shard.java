@@ -316,7 +316,8 @@ public final class Shard {
         TopicSubscriptions subscriptions =
                 new TopicSubscriptions(settings, destinationPolicy, state, core.journal(), dispatcher, log::endOffset);
         subscriptions.recovered();
-        DestinationRemoval removal = new DestinationRemoval(destinationPolicy, state, core.journal(), dispatcher);
+        DestinationRemoval removal =
+                new DestinationRemoval(destinations.dormant(), destinationPolicy, state, core.journal(), dispatcher);
         return new Topology(
                 settings,
                 state,
@@ -327,7 +328,7 @@ public final class Shard {
                 dispatcher,
                 ownership,
                 new MissingPartitions(ownership, destinations, queries, cycle),
-                new DestinationLookup(state, ownership, queries),
+                new DestinationLookup(state, destinations, ownership, queries),
                 new QueueReporter(core, sharding.calls(), ownership),
                 new RemoteNamesakes(ownership, destinations, queries, cycle));
     }

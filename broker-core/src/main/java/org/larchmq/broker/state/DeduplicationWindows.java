@@ -38,6 +38,9 @@ public final class DeduplicationWindows implements StatePart {
     public static final int ID_BYTES = Fingerprint.BYTES;
     public static final int BLOCK_IDS = 256;
 
+    /** In place of a destination's id: the window with the names of dormant topics. It has a bound of its own. */
+    public static final int DORMANT_TOPICS = RetiredIds.WINDOW - 1;
+
     private final Directory directory;
     private final OpenTransactions transactions;
     private final BooleanSupplier keepsLog;
@@ -76,9 +79,15 @@ public final class DeduplicationWindows implements StatePart {
         return window != null && window.contains(id);
     }
 
-    /** The number of ids in all windows. */
+    /** Returns -1 if the window lacks the id. */
+    public long numberOf(int destinationId, Fingerprint id) {
+        FingerprintRing window = windows.get(destinationId);
+        return window == null ? -1 : window.numberOf(id);
+    }
+
+    /** The number of ids in all windows but that of the {@link #DORMANT_TOPICS}. */
     public long size() {
-        return size;
+        return size - sizeOf(DORMANT_TOPICS);
     }
 
     public int sizeOf(int destinationId) {
@@ -96,12 +105,13 @@ public final class DeduplicationWindows implements StatePart {
         return windows.size();
     }
 
+    private List<Integer> windowsOfIds() {
+        return windows.keySet().stream().filter(id -> id != DORMANT_TOPICS).toList();
+    }
+
     /** The largest size to which all windows can be capped so that they hold at most {@code total} ids. */
     public int fairShare(long total) {
-        int[] sizes = windows.values().stream()
-                .mapToInt(FingerprintRing::size)
-                .sorted()
-                .toArray();
+        int[] sizes = windowsOfIds().stream().mapToInt(this::sizeOf).sorted().toArray();
         long left = total;
         for (int i = 0; i < sizes.length; i++) {
             long share = left / (sizes.length - i);
@@ -155,7 +165,9 @@ public final class DeduplicationWindows implements StatePart {
     // ---- changes
 
     void add(long physicalOffset, int destinationId, Fingerprint id) {
-        if (directory.find(destinationId) == null && destinationId != RetiredIds.WINDOW) return;
+        if (directory.find(destinationId) == null
+                && destinationId != RetiredIds.WINDOW
+                && destinationId != DORMANT_TOPICS) return;
         FingerprintRing window = windows.get(destinationId);
         if (window == null) window = replace(destinationId, 0, 0);
         Block block = new Block(destinationId, window.next() / BLOCK_IDS);
@@ -168,9 +180,11 @@ public final class DeduplicationWindows implements StatePart {
     void apply(long physicalOffset, DeduplicationEntry entry) {
         if (entry instanceof WindowTrimmed trimmed) {
             if (trimmed.destinationId() != WindowTrimmed.ALL) trim(trimmed.destinationId(), trimmed.keep());
-            else for (int destinationId : List.copyOf(windows.keySet())) trim(destinationId, trimmed.keep());
+            else for (int destinationId : windowsOfIds()) trim(destinationId, trimmed.keep());
         } else if (entry instanceof DeduplicationEntry.IdsRetired retired) {
             retired.ids().forEach(id -> add(physicalOffset, RetiredIds.WINDOW, id));
+        } else if (entry instanceof DeduplicationEntry.IdErased erased) {
+            erase(erased.destinationId(), erased.number());
         } else if (entry instanceof WindowCopied copy) {
             relocate(physicalOffset, copy);
         } else if (entry instanceof DeduplicationEntry.DuplicatesDropped dropped) {
@@ -178,6 +192,13 @@ public final class DeduplicationWindows implements StatePart {
         } else {
             throw ShardState.noRule(entry);
         }
+    }
+
+    private void erase(int destinationId, long number) {
+        Block block = new Block(destinationId, number / BLOCK_IDS);
+        if (!loggedFrom.containsKey(block)) return; // a later copy brings the block, without this id
+        windowOf(block).erase(number);
+        changedBlocks.add(block);
     }
 
     void remove(int destinationId) {

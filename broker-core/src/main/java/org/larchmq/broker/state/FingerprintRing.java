@@ -54,14 +54,24 @@ final class FingerprintRing {
     }
 
     boolean contains(Fingerprint id) {
-        if (capacity() == 0) return false;
+        return numberOf(id) >= 0;
+    }
+
+    /** Returns the number of the newest occurrence; -1 if there is none. */
+    long numberOf(Fingerprint id) {
+        if (capacity() == 0) return -1;
         if (newestInBucket.length == 0) buildIndex();
         for (long number = newestInBucket[bucketOf(id.high(), id.low())]; number >= first; ) {
             int slot = slotOf(number);
-            if (words[2 * slot] == id.high() && words[2 * slot + 1] == id.low()) return true;
+            if (words[2 * slot] == id.high() && words[2 * slot + 1] == id.low()) return number;
             number -= distanceToOlder[slot];
         }
-        return false;
+        return -1;
+    }
+
+    /** The slot stays in its bucket's chain, where it matches nothing. */
+    void erase(long number) {
+        if (capacity() > 0 && number >= first && number < next) put(number, 0, 0);
     }
 
     void add(Fingerprint id) {

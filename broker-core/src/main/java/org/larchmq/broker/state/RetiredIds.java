@@ -9,7 +9,7 @@ import org.larchmq.broker.journal.Journal;
 import org.larchmq.message.Utf8;
 
 /**
- * The deduplication ids of on-demand topics that were deleted as unused. A device may repeat a QoS 2 publication long after that.
+ * The deduplication ids of topics that were deleted as unused. A device may repeat a QoS 2 publication long after that.
  * They share one window, in which each is combined with its topic's name. Shard thread only.
  */
 @NullMarked

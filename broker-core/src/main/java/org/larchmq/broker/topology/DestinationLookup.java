@@ -32,13 +32,15 @@ public final class DestinationLookup {
     private static final String WITH_PATTERNS = "\n";
 
     private final ShardState state;
+    private final Destinations destinations;
     private final Ownership ownership;
     private final ShardQueries queries;
     private final Set<String> warned = new HashSet<>();
     private final Set<String> claimed = new HashSet<>();
 
-    public DestinationLookup(ShardState state, Ownership ownership, ShardQueries queries) {
+    public DestinationLookup(ShardState state, Destinations destinations, Ownership ownership, ShardQueries queries) {
         this.state = state;
+        this.destinations = destinations;
         this.ownership = ownership;
         this.queries = queries;
         queries.serve(ShardQuery.Kind.QUEUE, (query, reply) -> reply.accept(existence(false, query.subject())));
@@ -107,8 +109,9 @@ public final class DestinationLookup {
     }
 
     private boolean exists(boolean isTopic, String name) {
-        if (state.find(isTopic, name) == null) return false;
-        if (!isTopic && state.find(true, name) != null && warned.size() < MAX_WARNINGS && warned.add(name))
+        if (isTopic) return destinations.hasTopic(name);
+        if (state.find(false, name) == null) return false;
+        if (destinations.hasTopic(name) && warned.size() < MAX_WARNINGS && warned.add(name))
             LOG.warn(
                     "LMQ225 '{}' is both a queue and a topic. AMQP clients that use this bare name get only the queue;"
                             + " for the topic, write topic://{} or delete the queue",

@@ -19,15 +19,18 @@ import org.larchmq.message.ProtocolException;
 public final class DestinationRemoval {
     private final DestinationPolicy policy;
     private final ShardState state;
+    private final DormantTopics dormant;
     private final Journal journal;
     private final Dispatcher dispatcher;
     private final Set<SessionDestinations> sessions = new HashSet<>();
     private final Holders holders = new Holders();
     private Consumer<String> topicDeleted = name -> {};
 
-    public DestinationRemoval(DestinationPolicy policy, ShardState state, Journal journal, Dispatcher dispatcher) {
+    public DestinationRemoval(
+            DormantTopics dormant, DestinationPolicy policy, ShardState state, Journal journal, Dispatcher dispatcher) {
         this.policy = policy;
         this.state = state;
+        this.dormant = dormant;
         this.journal = journal;
         this.dispatcher = dispatcher;
     }
@@ -125,6 +128,10 @@ public final class DestinationRemoval {
     }
 
     void delete(Destination destination, boolean asUnused) {
+        if (destination.isTopic() && !destination.isPattern()) {
+            if (asUnused) dormant.remember(destination);
+            else dormant.forget(destination.name());
+        }
         journal.append(new DestinationDeleted(destination.id()));
         holders.deleted(destination, asUnused);
         if (destination.isTopic()) topicDeleted.accept(destination.name());

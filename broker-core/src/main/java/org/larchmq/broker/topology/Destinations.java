@@ -10,6 +10,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.topology.DormantTopics.Lifetime;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
@@ -23,6 +24,7 @@ public final class Destinations {
     private final Journal journal;
     private final ForeignNameGuard names;
     private final OnDemandTopics onDemandTopics;
+    private final DormantTopics dormant;
     private Consumer<Destination> whenCreated = destination -> {};
 
     public Destinations(BrokerSettings settings, ShardState state, Journal journal) {
@@ -30,6 +32,7 @@ public final class Destinations {
         this.state = state;
         this.journal = journal;
         this.onDemandTopics = new OnDemandTopics(state, settings.limits().maxDestinations());
+        this.dormant = new DormantTopics(settings, state.deduplicationWindows(), journal);
         this.names = new ForeignNameGuard(settings.destinations(), state);
     }
 
@@ -60,6 +63,34 @@ public final class Destinations {
 
     boolean createsOnFirstUse() {
         return settings.destinations().createOnFirstUse();
+    }
+
+    public DormantTopics dormant() {
+        return dormant;
+    }
+
+    /** Whether a topic exists for clients, to whom a dormant one is like any other. */
+    public boolean hasTopic(String name) {
+        return state.find(true, name) != null || dormant.contains(name);
+    }
+
+    /**
+     * Brings a dormant topic back, whatever the rules for new names say.
+     *
+     * @throws ProtocolException LIMIT_REACHED
+     */
+    Destination wake(String name) {
+        Lifetime lifetime = dormant.lifetimeOf(name).orElseThrow();
+        if (lifetime == Lifetime.ON_DEMAND) onDemandTopics.makeRoom();
+        else checkCount();
+        return openTopic(name, lifetime);
+    }
+
+    /** Returns a topic, and wakes or creates a missing one, whatever the limits. */
+    Destination openTopic(String name, Lifetime ifNew) {
+        return dormant.lifetimeOf(name).orElse(ifNew) == Lifetime.ON_DEMAND
+                ? openOnDemandTopic(name)
+                : openOwnTopic(name);
     }
 
     OnDemandTopics onDemandTopics() {

@@ -32,6 +32,7 @@ final class Namesakes {
     private final ShardState state;
     private final Ownership ownership;
     private final DestinationPolicy policy;
+    private final Destinations destinations;
     private final ForeignNameGuard names;
     private final RemoteNamesakes remote;
 
@@ -39,12 +40,13 @@ final class Namesakes {
             ShardState state,
             Ownership ownership,
             DestinationPolicy policy,
-            ForeignNameGuard names,
+            Destinations destinations,
             RemoteNamesakes remote) {
         this.state = state;
         this.ownership = ownership;
         this.policy = policy;
-        this.names = names;
+        this.destinations = destinations;
+        this.names = destinations.names();
         this.remote = remote;
     }
 
@@ -101,7 +103,7 @@ final class Namesakes {
     /** Looks for a queue that has the messages which the consumer of a new subscription queue expects. */
     Optional<String> problemOfNewSubscriptionQueue(SessionGuard guard, String topic, String name) {
         // main also defines the subscriptions of topics that it does not have
-        boolean isNewTopic = ownership.isReader(DestinationKind.TOPIC, topic) && state.find(true, topic) == null;
+        boolean isNewTopic = ownership.isReader(DestinationKind.TOPIC, topic) && !destinations.hasTopic(topic);
         return queues(topic, name)
                 .filter(queue -> policy.isDeadLetterQueue(queue)
                         || (isNewTopic

@@ -173,6 +173,7 @@ public final class SessionDestinations {
             return state.find(true, name);
         }
         boolean mayCreate = topology.destinations().createsOnFirstUse() && guard.allows(Permission.CREATE, kind, name);
+        if (kind.isTopic() && topology.destinations().dormant().contains(name)) return wake(name, mayCreate);
         String problem = kind.isTopic() ? null : topology.namesakes().problemOfNewQueue(guard, use, name);
         if ((!mayCreate || problem != null) && routes.follows())
             topology.missingPartitions().lookUp(kind, name);
@@ -181,6 +182,14 @@ public final class SessionDestinations {
         Destination created = create(kind, name);
         guard.created(created);
         return created;
+    }
+
+    /** Needs no permission. It counts towards the quota of a user who may create it, who could otherwise collect any number of topics. */
+    private Destination wake(String topic, boolean mayCreate) {
+        if (mayCreate) guard.checkRoom(UserLimit.DESTINATIONS);
+        Destination woken = topology.destinations().wake(topic);
+        if (mayCreate) guard.created(woken);
+        return woken;
     }
 
     private Destination create(DestinationKind kind, String name) {
@@ -258,7 +267,8 @@ public final class SessionDestinations {
             } else {
                 if (!guard.allows(Permission.CONSUME, DestinationKind.TOPIC, name))
                     guard.require(permission, DestinationKind.TOPIC, name);
-                if (state.find(true, name) == null) topology.destinations().checkCreatable(DestinationKind.TOPIC, name);
+                if (!topology.destinations().hasTopic(name))
+                    topology.destinations().checkCreatable(DestinationKind.TOPIC, name);
             }
             topology.queueReporter().check(name, () -> {
                 if (!client.hasEnded()) cycle.doneWhenCommitted(client.output(), requestId);

@@ -12,6 +12,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.topology.DormantTopics.Lifetime;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
@@ -56,7 +57,7 @@ public final class Topology {
         this.patterns = patterns;
         this.dispatcher = dispatcher;
         this.state = state;
-        this.namesakes = new Namesakes(state, ownership, subscriptions.policy(), destinations.names(), remoteNamesakes);
+        this.namesakes = new Namesakes(state, ownership, subscriptions.policy(), destinations, remoteNamesakes);
         remoteNamesakes.serve(namesakes::warningOfQueue);
     }
 
@@ -106,9 +107,8 @@ public final class Topology {
 
     private Destination openTopicOf(SubscriptionDefinition definition) {
         if (definition.isPattern()) return patterns.open(definition.topic());
-        return definition.terms().isManaged()
-                ? destinations.openOnDemandTopic(definition.topic())
-                : destinations.openOwnTopic(definition.topic());
+        return destinations.openTopic(
+                definition.topic(), definition.terms().isManaged() ? Lifetime.ON_DEMAND : Lifetime.BY_SETTINGS);
     }
 
     /** Throws SUBSCRIPTION_UNKNOWN if a durable subscription must first be created or replaced through main. */

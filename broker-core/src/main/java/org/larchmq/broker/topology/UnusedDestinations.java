@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -75,6 +76,11 @@ public final class UnusedDestinations {
     /** Creates the missing origin of a dead letter again if it may have been deleted as unused. */
     public void restoreOrigin(Trail trail) {
         DestinationKind kind = trail.originKind();
+        if (kind == DestinationKind.TOPIC && topology.destinations().dormant().contains(trail.originName())) {
+            topology.ownership().requireStorable(kind, trail.originName());
+            topology.destinations().wake(trail.originName());
+            return;
+        }
         long period = policy.of(kind.isTopic(), trail.originName(), DestinationSettings.DELETE_UNUSED_AFTER);
         if (kind != DestinationKind.QUEUE || period == DestinationSettings.NO_LIMIT) return;
         topology.ownership().requireStorable(kind, trail.originName());
@@ -119,7 +125,8 @@ public final class UnusedDestinations {
 
     private void delete(Destination destination) {
         shard.cycle().schedule();
-        if (destination.isOnDemand()) retiredIds.retire(destination, shard.journal());
+        if (destination.isTopic() && shard.journal().supports(FeatureLevel.V3))
+            retiredIds.retire(destination, shard.journal());
         topology.removal().delete(destination, true);
         idle.remove(destination);
     }

@@ -213,6 +213,7 @@ public final class EntrySamples {
                 new DeduplicationEntry.IdsRetired(List.of(new Fingerprint(1, 2))),
                 new MessageStored()
                         .set(7, 0, 42, false, "c", message(0, 4))
-                        .withFanOut(new FanOut("a.b", List.of(new FirstOffset(9, 4, 5)))));
+                        .withFanOut(new FanOut("a.b", List.of(new FirstOffset(9, 4, 5)))),
+                new DeduplicationEntry.IdErased(7, 42));
     }
 }

@@ -13,7 +13,6 @@ import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.MqttDevices;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DeduplicationId;
-import org.larchmq.store.catalog.DataDirectory;
 
 /** Dropping, eviction and retransmission under lost connections, restarts and power losses. Repeat one run with -Dseed=N. */
 class MqttSimulationTest extends MqttDevices {
@@ -55,12 +54,6 @@ class MqttSimulationTest extends MqttDevices {
         assertThat(drain(subscribeWithJms("#", 0))).isEqualTo(published);
         SimulatedClient device = visit(random);
         assertThat(device.deliveries).filteredOn(each -> !each.redelivered()).hasSizeLessThanOrEqualTo(MAX_QUEUED);
-    }
-
-    private void restartWithoutCatalog() {
-        disk = disk.afterPowerLoss();
-        for (String path : disk.paths()) if (path.startsWith(DataDirectory.CATALOG)) disk.delete(path);
-        start();
     }
 
     private void transmit(int index) {

@@ -164,6 +164,9 @@ class MoveScenariosTest extends ShardScenario {
         restartWithoutCatalog("main");
 
         subscribe("main", "m.t", "audit", 0);
+        assertThat(state("main").find(true, "m.t").isOnDemand())
+                .as("it was dormant, and not new")
+                .isTrue();
         store("main", TOPIC, "m.t", once);
         store("main", TOPIC, "m.t", new Draft());
         assertThat(state("main").find(true, "m.t").unsettledMessages()).isOne();

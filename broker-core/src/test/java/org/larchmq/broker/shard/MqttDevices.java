@@ -8,6 +8,7 @@ import org.larchmq.broker.session.MqttTerms;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.store.catalog.DataDirectory;
 
 /** A simulated broker with sessions like those that the MQTT protocol opens. Each has one consumer, with the id 1. */
 public abstract class MqttDevices extends PricesQueue {
@@ -66,5 +67,11 @@ public abstract class MqttDevices extends PricesQueue {
 
     protected void pass(long millis) {
         for (int i = 0; i < 20; i++) broker.advance(millis / 20);
+    }
+
+    protected void restartWithoutCatalog() {
+        disk = disk.afterPowerLoss();
+        for (String path : disk.paths()) if (path.startsWith(DataDirectory.CATALOG)) disk.delete(path);
+        start();
     }
 }

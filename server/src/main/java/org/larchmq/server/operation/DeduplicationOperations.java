@@ -23,6 +23,8 @@ public final class DeduplicationOperations {
             Parameter.number("total", "The number of IDs in all parts.", 1, Integer.MAX_VALUE);
     private static final Parameter<String> HASHES = Parameter.text(
             "base64", "The hashes of the IDs, 16 bytes each.", 2 * PART_IDS * DeduplicationWindows.ID_BYTES);
+    private static final Parameter<Boolean> NAMES =
+            Parameter.flag("names", "The hashes are the names of dormant topics, instead of their IDs.");
 
     /** @param next the {@code from} of the following part; 0 after the last */
     public record DeduplicationIds(byte[] base64, long next) {}
@@ -50,13 +52,13 @@ public final class DeduplicationOperations {
                                 "mqtt state ids",
                                 "Read a shard's deduplication IDs of deleted MQTT topics; used by export.")
                         .shards(ShardPlan.ONE_SHARD)
-                        .with(FROM)
+                        .with(FROM, NAMES)
                         .answers(DeduplicationIds.class, DeduplicationOperations::readRetired),
                 Operation.changing(
                                 "mqtt state remember",
                                 "Add deduplication IDs of deleted MQTT topics to a shard; used by import.")
                         .shards(ShardPlan.ONE_SHARD)
-                        .with(HASHES)
+                        .with(HASHES, NAMES)
                         .answers(RememberedIds.class, DeduplicationOperations::rememberRetired));
     }
 
@@ -89,7 +91,9 @@ public final class DeduplicationOperations {
     }
 
     private static DeduplicationIds readRetired(Call call) {
-        var slice = call.read(shard -> shard.retiredIds(call.get(FROM), PART_IDS));
+        var slice = call.read(shard -> call.get(NAMES)
+                ? shard.dormantTopics(call.get(FROM), PART_IDS)
+                : shard.retiredIds(call.get(FROM), PART_IDS));
         return new DeduplicationIds(slice.fingerprints(), slice.next());
     }
 
@@ -105,7 +109,8 @@ public final class DeduplicationOperations {
 
     private static RememberedIds rememberRetired(Call call) {
         byte[] hashes = hashes(call, DeduplicationOperations::checkWhole);
-        return new RememberedIds(call.change(changes -> changes.importRetiredIds(hashes)));
+        return new RememberedIds(call.change(
+                changes -> call.get(NAMES) ? changes.importDormantTopics(hashes) : changes.importRetiredIds(hashes)));
     }
 
     private static Outcome remember(Call call) {

@@ -188,7 +188,9 @@ public final class DestinationOperations {
                 address + " with " + Words.count(messages, "message")
                         + MqttStateOperations.warningForDestination(call, address),
                 messages);
-        return call.isDryRun() ? outcome.withSample(Samples.ofDestination(call, address)) : outcome;
+        boolean hasSample =
+                call.isDryRun() && !call.read(shard -> shard.changes().isDormant(address.isTopic(), address.name()));
+        return hasSample ? outcome.withSample(Samples.ofDestination(call, address)) : outcome;
     }
 
     /** Only main has the pause setting, whereas each shard has its own circuits. A wildcard has circuits, but no pause of its own. */

@@ -33,7 +33,7 @@ public final class MqttTransferOperations {
      * @param hasIds whether there are deduplication IDs of deleted topics
      * @param retainedBytes what counts towards mqtt.maxRetainedSize; 0 where MQTT is not served
      */
-    public record RecordPresence(boolean exists, boolean hasIds, long retainedBytes) {}
+    public record RecordPresence(boolean exists, boolean hasIds, boolean hasDormantTopics, long retainedBytes) {}
 
     private MqttTransferOperations() {}
 
@@ -61,6 +61,7 @@ public final class MqttTransferOperations {
         return new RecordPresence(
                 node.ask(shard -> shard.mqttRecords().hasItems()),
                 call.read(shard -> shard.retiredIds(0, 1)).fingerprints().length > 0,
+                call.read(shard -> shard.dormantTopics(0, 1)).fingerprints().length > 0,
                 MqttHealth.read(node)
                         .map(health -> health.figures().retainedBytes())
                         .orElse(0L));

@@ -27,10 +27,11 @@ sealed interface Definition {
             case "subscription" -> Subscription.parse(line);
             case "deduplication" -> Ids.parse(line);
             case "mqtt" -> MqttRecords.parse(line);
-            case "mqtt-ids" -> RetiredIds.parse(line);
+            case "mqtt-ids" -> RetiredIds.parse(line, false);
+            case "dormant-topics" -> RetiredIds.parse(line, true);
             default ->
                 throw new IllegalArgumentException(
-                        "'define' must be destination, setting, subscription, deduplication, mqtt or mqtt-ids");
+                        "'define' must be destination, setting, subscription, deduplication, dormant-topics, mqtt or mqtt-ids");
         };
     }
 
@@ -121,18 +122,18 @@ sealed interface Definition {
         }
     }
 
-    /** Deduplication IDs of deleted MQTT topics; see {@code mqtt state remember}. */
-    record RetiredIds(String base64) implements Definition {
-        private static RetiredIds parse(Map<String, Object> line) {
+    /** The deduplication IDs or the hashed names of topics that were deleted as unused; see {@code mqtt state remember}. */
+    record RetiredIds(boolean areNames, String base64) implements Definition {
+        private static RetiredIds parse(Map<String, Object> line, boolean areNames) {
             byte[] hashes = new LineFields(line, List.of(FIELD, "base64")).bytes("base64");
             if (hashes.length == 0) throw new IllegalArgumentException("'base64' is empty");
             DeduplicationOperations.checkWhole(hashes.length);
-            return new RetiredIds(Base64.getEncoder().encodeToString(hashes));
+            return new RetiredIds(areNames, Base64.getEncoder().encodeToString(hashes));
         }
 
         @Override
         public Map<String, Object> toLine() {
-            return Json.of(FIELD, "mqtt-ids", "base64", base64);
+            return Json.of(FIELD, areNames ? "dormant-topics" : "mqtt-ids", "base64", base64);
         }
     }
 

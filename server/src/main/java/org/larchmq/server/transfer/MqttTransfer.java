@@ -56,26 +56,37 @@ final class MqttTransfer {
         }
     }
 
-    /** Returns the deduplication IDs of deleted topics. */
+    /** Returns the names and deduplication IDs of deleted topics. */
     static List<Definition> retiredIds(AdminClient client, Consumer<String> skipped) throws IOException {
         List<Definition> lines = new ArrayList<>();
         try {
             for (String shard : shards(client)) {
-                if (!Boolean.TRUE.equals(stateOf(client, shard).get("hasIds"))) continue;
-                for (String part : DefinitionExport.idParts(client, "mqtt state ids", Map.of(ShardFields.SHARD, shard)))
-                    lines.add(new Definition.RetiredIds(part));
+                Map<String, Object> state = stateOf(client, shard);
+                for (boolean areNames : List.of(false, true)) {
+                    if (!Boolean.TRUE.equals(state.get(areNames ? "hasDormantTopics" : "hasIds"))) continue;
+                    for (String part : DefinitionExport.idParts(client, "mqtt state ids", window(shard, areNames)))
+                        lines.add(new Definition.RetiredIds(areNames, part));
+                }
             }
         } catch (AdminException e) {
             if (e.error() != AdminError.FORBIDDEN) throw e;
-            skipped.accept("Skipped the deduplication IDs of deleted MQTT topics, which need the role 'operator'");
+            skipped.accept("Skipped the names and deduplication IDs of dormant topics, which need the role 'operator'");
         }
         return lines;
+    }
+
+    private static Map<String, Object> window(String shard, boolean ofNames) {
+        Map<String, Object> arguments = Json.of(ShardFields.SHARD, shard);
+        if (ofNames) arguments.put("names", true); // release 0.4 lacks the parameter
+        return arguments;
     }
 
     /** The IDs do not tell their topics, so every shard gets them. */
     static void remember(AdminClient client, Definition.RetiredIds ids, Consumer<String> warnings) throws IOException {
         for (String shard : shards(client)) {
-            var result = client.call("mqtt state remember", Map.of(ShardFields.SHARD, shard, "base64", ids.base64()));
+            Map<String, Object> arguments = window(shard, ids.areNames());
+            arguments.put("base64", ids.base64());
+            var result = client.call("mqtt state remember", arguments);
             if (ImportPass.number(result, "leftOut") > 0) {
                 warnings.accept(
                         "Left out deduplication IDs of deleted MQTT topics, which exceed store.deduplicationMaxIds;"

@@ -355,7 +355,6 @@ class MqttStateTest {
             ok(main, "placement", "set", "d.>", "--shards=b");
             ok(main, "import", first);
             ok(other, "export", "--complete", "--file=" + second);
-            ok(main, "destination", "create", "topic://d.gone");
             ok(main, "message", "send", "topic://d.gone", "x", "--properties", DeduplicationId.PROPERTY + "=once");
             assertThat(main.items("subscription list")).extracting("lag").containsExactly(2L);
         }
@@ -364,6 +363,7 @@ class MqttStateTest {
             assertThat(target.items("destination list", "search", "live"))
                     .extracting("disposable")
                     .containsExactly(true);
+            ok(target, "destination", "delete", "topic://d.gone", "--dry-run"); // fails for an unknown name
             publishWithIds(target);
             assertThat(target.items("subscription list")).extracting("lag").containsExactly(2L);
         }
