@@ -23,6 +23,7 @@ CLIENTS = {
     "java": ["java", *JVM, "-Djavax.net.ssl.trustStore=trust.p12", f"-Djavax.net.ssl.trustStorePassword={PASSWORD}",
              "-cp", f"{BUILD}:{BUILD}/dependency/*", "Orders"],
 }
+DELETE_IDLE_TOPICS = os.getenv("DELETE_IDLE_TOPICS")  # a deleteUnusedAfter for all topics; see .ci/soak.d/idle-topics
 processes = []
 
 
@@ -83,6 +84,7 @@ def workspace(build=build_clients):
         larchmq("permission", "grant", "shop", "all", "#", "--data", "data0")
         larchmq("user", "add", "shop", "--roles", "shop", "--data", "data0", input=PASSWORD)
         yield
+        assert_idle_topics_were_deleted()
     finally:
         for process in processes:
             process.kill()
@@ -108,6 +110,8 @@ class Broker:
         self.native_url = self.await_log(r"LarchMQ ready on (\S+)")[1]
         self.port = int(self.await_log(r"amqp.port is open on \S+:(\d+)")[1])
         self.tls_port = int(self.await_log(r"amqp.tlsPort is open on \S+:(\d+)")[1]) if self.TLS else None
+        if DELETE_IDLE_TOPICS:
+            self.administer("destination", "set", "topic://#", "deleteUnusedAfter", DELETE_IDLE_TOPICS)
 
     def await_log(self, pattern: str) -> re.Match:
         def found():
@@ -135,3 +139,11 @@ class Broker:
 def assert_no_internal_errors() -> None:
     for log in Path().glob("broker*.log"):
         assert not re.search("LMQ(209|30[12])|LEAK", log.read_text()), log.read_text()
+
+
+def assert_idle_topics_were_deleted() -> None:
+    """A run with DELETE_IDLE_TOPICS proves nothing unless it has deleted some."""
+    if DELETE_IDLE_TOPICS:
+        deleted = sum(log.read_text().count("LMQ256 Deleted topic") for log in Path().glob("broker*.log"))
+        print(f"{deleted} idle topics were deleted", flush=True)
+        assert deleted
