@@ -28,6 +28,9 @@ public final class Backlog {
     /** What {@link #admit} returns for a message that is refused. */
     public static final int FULL = -1;
 
+    /** What {@link #share} returns for an unknown message while only subscriptions with a filter are full. */
+    public static final int FULL_FOR_SOME = -2;
+
     /** Senders are slowed from this part of a limit on. */
     private static final double NEAR = 0.9;
 
@@ -65,6 +68,9 @@ public final class Backlog {
 
     /** Whether the last measurement left out a subscription near its limit, which does not select the message. */
     private boolean omitsSubscription;
+
+    /** The filters of the subscriptions that were full at the last measurement; empty if the backlog was full for every message. */
+    private final List<SubscriptionSweep> fullFilters = new ArrayList<>(0);
 
     private long settledThen;
     private int delayedThen;
@@ -152,7 +158,8 @@ public final class Backlog {
             // senders that ask more often would otherwise take every free slot
             boolean wasPassed = hasHadSpace && now - spaceSeenNanos < request.waitedMillis() * 1_000_000L;
             if (request.next() != null && fullest.isEmpty()) measure(request.next(), publisher);
-            return wasPassed || fill() < 1 ? 0 : FULL;
+            if (wasPassed || fill() < 1) return 0;
+            return request.next() == null && !fullFilters.isEmpty() ? FULL_FOR_SOME : FULL;
         }
         sawSpace(now);
         long free = limits.messages() - messages;
@@ -164,8 +171,8 @@ public final class Backlog {
     }
 
     /** Decides about the first message of a producer that has sent it before it could ask for credit. */
-    public boolean admitsOverdraft(CreditRequest request) {
-        if (!stopsSenders() || share(request, 0, "") != FULL) return true;
+    public boolean admitsOverdraft(CreditRequest request, String publisher) {
+        if (!stopsSenders() || share(request, 0, publisher) != FULL) return true;
         overdraft = Math.max(0, overdraft);
         return overdraft < MAX_OVERDRAFT;
     }
@@ -182,9 +189,13 @@ public final class Backlog {
             return;
         }
         promised.useOne();
-        if (overdraft >= 0) overdraft++;
+        if (overdraft >= 0 && mayOverfill(message)) overdraft++;
         untilMeasurement--;
         add(message);
+    }
+
+    private boolean mayOverfill(MessageRef message) {
+        return fullFilters.isEmpty() || fullFilters.stream().anyMatch(filter -> filter.maySelect(message, ""));
     }
 
     /** The size that counts towards {@code limit.bytes}. */
@@ -316,6 +327,8 @@ public final class Backlog {
      */
     private List<Subscription> measureSubscriptions(MessageRef message, String publisher) {
         boolean isAnySelective = false;
+        boolean isFullForAll = false;
+        fullFilters.clear();
         omitsSubscription = false;
         bytes = ageMillis = 0;
         messages = destination.subscriptions().isEmpty() ? destination.delayedMessages() : 0;
@@ -341,6 +354,10 @@ public final class Backlog {
                 itsMessages += cursor.unsettled(end);
                 if (limits.hasAge()) itsAgeMillis = Math.max(itsAgeMillis, meter.ageMillis(subscription, nowMillis));
             }
+            if (fill(itsMessages, itsBytes, itsAgeMillis) >= 1) {
+                if (sweep == null) isFullForAll = true;
+                else fullFilters.add(sweep);
+            }
             if (sweep != null
                     && message != null
                     && fill(itsMessages, itsBytes, itsAgeMillis) >= NEAR
@@ -356,6 +373,7 @@ public final class Backlog {
             bytes = Math.max(bytes, itsBytes);
             ageMillis = Math.max(ageMillis, itsAgeMillis);
         }
+        if (isFullForAll) fullFilters.clear();
         if (isAnySelective) return List.of();
         return Stream.of(byMessages, byBytes, byAge).filter(Objects::nonNull).toList();
     }

@@ -61,7 +61,8 @@ final class CreditPolicy {
 
     Answer grant(Producer producer, CreditRequest request) {
         for (Backlog backlog : producer.backlogs) {
-            if (request.hasMessage() && !backlog.admitsOverdraft(request)) return refuse(producer, backlog);
+            if (request.hasMessage() && !backlog.admitsOverdraft(request, producer.client.publisher()))
+                return refuse(producer, backlog);
         }
         if (heap.isFull()) return withhold(producer, request, "heap", heap::refusal);
         long most = Long.MAX_VALUE;
@@ -87,6 +88,7 @@ final class CreditPolicy {
             boolean isSizeMissing = producer.messageBytes == 0 && account.limit(UserLimit.BYTES_PER_SECOND) > 0;
             most = Math.min(most, isSizeMissing ? 0 : account.affordable(producer.messageBytes) - request.unused());
         }
+        boolean dependsOnMessage = false;
         for (Backlog backlog : producer.backlogs) {
             if (!backlog.stopsSenders()) continue;
             long share = backlog.share(request, producer.messageBytes, producer.client.publisher());
@@ -97,8 +99,10 @@ final class CreditPolicy {
                         backlog.destination().toString(),
                         () -> backlog.describeLimit()
                                 + ". Remedy: consume faster, or raise the limit with `larchmq destination set`");
-            most = Math.min(most, share);
+            if (share == Backlog.FULL_FOR_SOME) dependsOnMessage = true;
+            else most = Math.min(most, share);
         }
+        if (dependsOnMessage) return Granted.DEPENDS_ON_MESSAGE;
         if (most == Long.MAX_VALUE) return Granted.UNLIMITED;
         long useful = Math.min(
                 Math.max(request.wanted(), most / NEGLIGIBLE_PART), CreditRequest.MAX_MESSAGES - request.unused());
@@ -128,9 +132,8 @@ final class CreditPolicy {
     }
 
     private Answer refuse(Producer producer, Backlog backlog) {
-        String why = backlog.describeLimit() + ", and has taken " + Backlog.MAX_OVERDRAFT
-                + " more from new links without a target address";
-        String remedy = "give the link a target address, or reuse one link, so that the producer waits for credit";
+        String why = backlog.describeLimit() + ", and has taken " + Backlog.MAX_OVERDRAFT + " more from new links";
+        String remedy = "reuse one link, with a target address, so that the producer waits for credit";
         if (warnings.permits("rejects " + backlog.destination()))
             LOG.warn("LMQ228 Rejected a message of {}: {}. Remedy: {}", producer.client.describe(), why, remedy);
         return new Answer.Refused(ErrorCode.LIMIT_REACHED, why + "; " + remedy);

@@ -90,8 +90,16 @@ public sealed interface Answer
     record Granted(int messages) implements Answer {
         public static final Granted NOTHING = new Granted(0);
 
+        /** Nothing, but only subscriptions with a filter are full: a request that shows its message may get credit. */
+        public static final Granted DEPENDS_ON_MESSAGE = new Granted(-1);
+
         /** No limit applies at present. */
         public static final Granted UNLIMITED = new Granted(Integer.MAX_VALUE);
+
+        /** {@link #DEPENDS_ON_MESSAGE} is more than nothing, and less than one message. */
+        public boolean isLessThan(Granted other) {
+            return other.messages != 0 && (messages == 0 || messages < other.messages);
+        }
     }
 
     /** A non-durable subscriber that asked for a token is open. It presents the token when it subscribes again after a failover. */

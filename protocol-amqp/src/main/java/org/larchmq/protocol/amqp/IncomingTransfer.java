@@ -132,14 +132,20 @@ final class IncomingTransfer {
     }
 
     private void admit(Address to, InboundMessage complete, Consumer<Answer> done) {
-        credit.admit(to, () -> store(to, complete, done), why -> answerRefusal(why, done));
+        MessageBuilder builder;
+        try {
+            builder = complete.finish();
+        } catch (ProtocolException e) {
+            refuse(Errors.refusal(e), done);
+            return;
+        }
+        credit.admit(to, builder, () -> store(to, builder, done), why -> answerRefusal(why, done));
     }
 
-    private void store(Address to, InboundMessage complete, Consumer<Answer> done) {
+    private void store(Address to, MessageBuilder builder, Consumer<Answer> done) {
         EdgeTransaction work = transaction == null ? null : transaction.work();
         Consumer<Answer> paced = done;
         try {
-            MessageBuilder builder = complete.finish();
             countAsArrived();
             paced = credit.use(to, work, done);
             if (upload != null) context.session().send(to, builder, upload, work, paced);

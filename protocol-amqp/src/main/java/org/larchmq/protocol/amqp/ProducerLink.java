@@ -53,6 +53,7 @@ final class ProducerLink extends InboundLink {
         address = to;
         Target target = Termini.target(asked, to);
         credit = session.producerCredit(to, this::replenish);
+        credit.allowSingleMessages();
         credit.start(() -> accept(target, session.announcedMessageBytes()));
     }
 

@@ -9,9 +9,11 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -343,5 +345,76 @@ class ProducerCreditTest extends AmqpBroker {
 
         assertThat(client.read()).isInstanceOf(Attach.class);
         assertThat(client.read()).isInstanceOf(Detach.class);
+    }
+
+    private static final int SELECTED_LIMIT = 5;
+
+    private MessageConsumer selectRed(Session session) throws JMSException {
+        return session.createSharedDurableConsumer(session.createTopic(name), name, "color = 'red'");
+    }
+
+    private Session withSelectiveSubscription() throws JMSException {
+        ShardedCluster.get(administrator()
+                .submit(admin -> admin.changes().set("topic://" + name, "limit.messages", "" + SELECTED_LIMIT)));
+        Session session = connect("?jms.sendTimeout=" + SOON).createSession();
+        selectRed(session).close();
+        return session;
+    }
+
+    private void sendColor(Session session, MessageProducer producer, String color, int count) throws JMSException {
+        for (int i = 0; i < count; i++) {
+            var message = session.createTextMessage(color + i);
+            message.setStringProperty("color", color);
+            if (producer.getDestination() == null) producer.send(session.createTopic(name), message);
+            else producer.send(message);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFullSubscriptionStopsOnlyTheLinksThatSendWhatItSelects(boolean isAnonymous) throws Exception {
+        Session session = withSelectiveSubscription();
+        Topic target = isAnonymous ? null : session.createTopic(name);
+        MessageConsumer blue = session.createConsumer(session.createTopic(name), "color = 'blue'");
+        Session other = connect("?jms.sendTimeout=" + SOON).createSession();
+        MessageProducer producer = other.createProducer(target);
+        sendColor(other, producer, "red", SELECTED_LIMIT);
+        sendColor(other, producer, "green", 20);
+        sendColor(other, producer, "red", 1);
+
+        FutureTask<?> stopped = new FutureTask<>(() -> {
+            sendColor(other, producer, "red", 2);
+            return null;
+        });
+        new Thread(stopped).start();
+        for (int i = 0; i < 10; i++) {
+            sendColor(session, session.createProducer(target), "blue", 2);
+            for (String text : texts("blue", 2))
+                assertThat(blue.receive(SOON).getBody(String.class)).isEqualTo(text);
+        }
+        assertThat(stopped).isNotDone();
+
+        MessageConsumer red = selectRed(session);
+        for (int i = 0; i < SELECTED_LIMIT + 3; i++)
+            assertThat(red.receive(SOON)).isNotNull();
+        stopped.get(SOON, MILLISECONDS);
+    }
+
+    @Test
+    void newLinksOverfillASelectiveSubscriptionOnlyUpToABound() throws Exception {
+        Session session = withSelectiveSubscription();
+        Topic topic = session.createTopic(name);
+        sendColor(session, session.createProducer(topic), "red", SELECTED_LIMIT);
+        for (int i = 0; i < 1000; i++) {
+            try (MessageProducer producer = session.createProducer(topic)) {
+                sendColor(session, producer, "blue", 1);
+                sendColor(session, producer, "red", 1);
+            }
+        }
+
+        assertThatThrownBy(() -> sendColor(session, session.createProducer(topic), "red", 1))
+                .hasMessageContaining("limit.messages");
+        sendColor(session, session.createProducer(topic), "blue", 2);
+        sendColor(session, session.createProducer(null), "blue", 2);
     }
 }

@@ -171,8 +171,7 @@ final class SendRouter {
         for (Answer answer : answers) {
             if (Answers.has(answer, ErrorCode.LIMIT_REACHED)) return answer;
             if (answer instanceof Answer.Granted granted
-                    && !(least instanceof Answer.Granted other && other.messages() <= granted.messages()))
-                least = granted;
+                    && !(least instanceof Answer.Granted other && !granted.isLessThan(other))) least = granted;
         }
         return least;
     }

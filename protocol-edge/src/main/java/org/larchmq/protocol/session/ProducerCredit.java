@@ -14,6 +14,7 @@ import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageBuilder;
 
@@ -28,6 +29,9 @@ import org.larchmq.protocol.message.MessageBuilder;
  * <p>A new anonymous producer always has credit, so a client could pass any limit with one producer per message. The confirmations
  * therefore wait until the destination has granted the producer its first credit, and so should the reply to its close. A client that
  * awaits neither is stopped by {@link #admit}.
+ *
+ * <p>While only subscriptions with a filter are full, the credit depends on the message. A protocol that can hold a message shows it with
+ * {@link #waitWith}. Another one lets its producer send one at a time; see {@link #allowSingleMessages}.
  */
 @NullMarked
 public final class ProducerCredit {
@@ -69,6 +73,7 @@ public final class ProducerCredit {
     private boolean needsAdmission = true;
 
     private boolean mayWithhold = true;
+    private boolean allowsSingleMessages;
     private boolean isClosed;
 
     /** @param closed called at the close, and again whenever {@link #isWithholding} may have changed after it */
@@ -83,6 +88,11 @@ public final class ProducerCredit {
         this.sends = sends;
         this.increased = increased;
         this.target = to == null ? null : new Allowance(to);
+    }
+
+    /** Offers credit for one message while the broker's answer depends on it. Every message must then pass {@link #admit}. */
+    public void allowSingleMessages() {
+        allowsSingleMessages = true;
     }
 
     /** Calls back when the first credit is known. That can be none. Reads may be paused meanwhile. */
@@ -109,7 +119,7 @@ public final class ProducerCredit {
     public int available() {
         if (overdrawn > 0) return 0;
         int messages;
-        if (target != null) messages = target.messages;
+        if (target != null) messages = target.admitsSingly() ? 1 : target.messages;
         else if (!knowsOfLimit) messages = MAX_MESSAGES;
         else messages = Math.max(1, Math.min(latest == null ? firstMessages : latest.messages, MAX_ANONYMOUS_MESSAGES));
         return Math.max(0, messages - arriving);
@@ -131,32 +141,63 @@ public final class ProducerCredit {
      * Decides whether a message may be sent. The first one to a destination is refused if too many like it have overfilled that, and
      * the producer then waits for credit. A callback runs within the call, or reads are paused until it has run.
      */
-    public void admit(Address to, Runnable admitted, Consumer<Answer.Refused> refused) {
-        if (!needsAdmission || (target != null && target.to.equals(to))) {
-            admitted.run();
-            return;
-        }
-        Allowance known = allowances.get(to);
-        if (known != null) {
-            if (known.refusal == null) admitted.run();
-            else refused.accept(known.refusal);
-            return;
-        }
-        channel.pauseReads();
-        sends.requestCredit(to, new CreditRequest(INITIAL_MESSAGES, 0, 0, true), true, answer -> {
-            if (answer instanceof Answer.Refused why && why.code() == ErrorCode.LIMIT_REACHED) {
-                Allowance allowance = allowanceFor(to);
-                allowance.refusal = why;
-                allowance.use();
-                refused.accept(why);
-            } else {
+    public void admit(Address to, MessageBuilder message, Runnable admitted, Consumer<Answer.Refused> refused) {
+        Allowance known = find(to);
+        if (known != null && known.admitsSingly()) admitSingly(known, message, admitted, refused);
+        else if (known != null && known.refusal != null) refused.accept(known.refusal);
+        else if (known != null || !needsAdmission) admitted.run();
+        else
+            askFirst(to, null, refused, answer -> {
+                if (answer.equals(Answer.Granted.DEPENDS_ON_MESSAGE)) {
+                    Allowance allowance = allowanceFor(to);
+                    allowance.dependsOnMessage = true;
+                    admitSingly(allowance, message, admitted, refused);
+                    return;
+                }
                 if (answer instanceof Answer.Granted granted && granted.messages() > 0)
                     allowanceFor(to).answered(granted, 0);
                 admitted.run();
+            });
+    }
+
+    /** A message that gets no credit overdraws the allowance, and the producer then waits until there is space for one like it. */
+    private void admitSingly(
+            Allowance allowance, MessageBuilder message, Runnable admitted, Consumer<Answer.Refused> refused) {
+        MessageRef head;
+        try {
+            head = message.encodeHead(0, 0, 0);
+        } catch (ProtocolException e) {
+            refused.accept(new Answer.Refused(e.code(), String.valueOf(e.getMessage())));
+            return;
+        }
+        askFirst(allowance.to, head, refused, answer -> {
+            if (answer instanceof Answer.Granted granted && granted.messages() > 0) allowance.add(granted.messages());
+            else if (allowance.messages <= 0) allowance.next = head;
+            admitted.run();
+        });
+    }
+
+    /** Asks for the credit of a message that has already arrived. */
+    private void askFirst(
+            Address to, @Nullable MessageRef head, Consumer<Answer.Refused> refused, Consumer<Answer> otherwise) {
+        channel.pauseReads();
+        sends.requestCredit(to, new CreditRequest(INITIAL_MESSAGES, 0, 0, true, head), true, answer -> {
+            if (answer instanceof Answer.Refused why && why.code() == ErrorCode.LIMIT_REACHED) {
+                Allowance allowance = allowanceFor(to);
+                allowance.refusal = why;
+                allowance.next = head;
+                allowance.use();
+                refused.accept(why);
+            } else {
+                otherwise.accept(answer);
                 if (!isClosed) increased.run();
             }
             channel.resumeReads();
         });
+    }
+
+    private @Nullable Allowance find(Address to) {
+        return target != null && target.to.equals(to) ? target : allowances.get(to);
     }
 
     /**
@@ -165,7 +206,7 @@ public final class ProducerCredit {
      * @param transaction its sends are confirmed at once, and the confirmation of its commit waits instead
      */
     public Consumer<Answer> use(Address to, @Nullable EdgeTransaction transaction, Consumer<Answer> done) {
-        Allowance allowance = target != null && target.to.equals(to) ? target : allowanceFor(to);
+        Allowance allowance = allowanceFor(to);
         latest = allowance;
         if (hasLostTarget && target == null) target = allowance;
         allowance.use();
@@ -243,6 +284,7 @@ public final class ProducerCredit {
     }
 
     private Allowance allowanceFor(Address to) {
+        if (target != null && target.to.equals(to)) return target;
         if (latest != null && latest.to.equals(to)) return latest;
         Iterator<Allowance> oldest = allowances.values().iterator();
         while (allowances.size() >= MAX_DESTINATIONS && oldest.hasNext()) {
@@ -272,6 +314,9 @@ public final class ProducerCredit {
         @Nullable
         MessageRef next;
 
+        /** Set from the broker's {@link Answer.Granted#DEPENDS_ON_MESSAGE} until it grants credit for any message. */
+        boolean dependsOnMessage;
+
         boolean isDeleted;
         boolean isPolling;
         private long polls;
@@ -285,6 +330,10 @@ public final class ProducerCredit {
 
         Allowance(Address to) {
             this.to = to;
+        }
+
+        boolean admitsSingly() {
+            return dependsOnMessage && messages == 0;
         }
 
         boolean withholdsConfirmations() {
@@ -331,7 +380,17 @@ public final class ProducerCredit {
             int granted = answer instanceof Answer.Granted credit
                     ? credit.messages()
                     : Math.max(0, INITIAL_MESSAGES - unusedThen);
-            if (granted > 0 && !isDeleted) add(granted);
+            boolean startsSingly = allowsSingleMessages
+                    && !dependsOnMessage
+                    && !isDeleted
+                    && answer.equals(Answer.Granted.DEPENDS_ON_MESSAGE);
+            if (startsSingly) {
+                dependsOnMessage = true;
+                if (messages < 0) add(0); // no full subscription need have selected what was overdrawn
+            } else if (granted > 0 && !isDeleted) {
+                if (next == null) dependsOnMessage = false;
+                add(granted);
+            }
             askAtMessages = Math.max(0, messages / 2);
             boolean isStopped = messages < 0 || (messages == 0 && this == target);
             if (isStopped && (granted > 0 || unusedThen > 0)) ask();
@@ -339,7 +398,7 @@ public final class ProducerCredit {
             Runnable first = started;
             started = null;
             if (first != null) first.run();
-            else if (granted > 0 && !isClosed) increased.run();
+            else if ((granted > 0 || startsSingly) && !isClosed) increased.run();
         }
 
         private void add(int granted) {
@@ -359,7 +418,8 @@ public final class ProducerCredit {
             isWaiting = true;
             isAsking = true;
             isPolling = true;
-            if (waitedMillis(now) >= STALL_MILLIS) channel.stalledSends().note(MAX_POLL_MILLIS);
+            if (waitedMillis(now) >= STALL_MILLIS && !admitsSingly())
+                channel.stalledSends().note(MAX_POLL_MILLIS);
             long poll = ++polls;
             channel.schedule(
                     () -> {
