@@ -289,6 +289,9 @@ limits:
   ## Maximum unacknowledged messages per consumer; delivery to it pauses at the limit.
   # maxUnsettledPerConsumer: 100000
 
+  ## Maximum number of different arrangements of wildcards in subscriptions, up to 4096; one client may introduce a quarter of them.
+  # maxWildcardArrangements: 2048
+
 redelivery:
   ## Maximum delivery attempts before a message is moved to the dead-letter queue.
   # maxDeliveries: 10

@@ -401,6 +401,7 @@ public record BrokerSettings(
      * @param maxDestinations           queues and topics together
      * @param maxConsumersPerConnection consumers one connection may have open
      * @param maxUnsettledPerConsumer   messages one consumer may hold without settling them; then it gets no more
+     * @param maxWildcardArrangements   different positions of wildcards in all patterns; one client may introduce a quarter of them
      * @param heap                      refuses growth when the heap fills up
      */
     public record Limits(
@@ -411,7 +412,13 @@ public record BrokerSettings(
             int maxDestinations,
             int maxConsumersPerConnection,
             int maxUnsettledPerConsumer,
+            int maxWildcardArrangements,
             HeapLimit heap) {
+        private static final int DEFAULT_ARRANGEMENTS = 2048;
+
+        /** A message can match a pattern of each arrangement, and its log entry has 64 KiB to list them. */
+        private static final int MAX_ARRANGEMENTS = 4096;
+
         public static final Limits DEFAULT = new Limits(
                 100 << 20,
                 256L << 20,
@@ -429,6 +436,7 @@ public record BrokerSettings(
             inRange("limits.maxDestinations", maxDestinations, 1, 10_000_000);
             inRange("limits.maxConsumersPerConnection", maxConsumersPerConnection, 1, 1_000_000);
             inRange("limits.maxUnsettledPerConsumer", maxUnsettledPerConsumer, 1, 10_000_000);
+            inRange("limits.maxWildcardArrangements", maxWildcardArrangements, 4, MAX_ARRANGEMENTS);
         }
 
         /** Without a limit on the heap. */
@@ -448,6 +456,7 @@ public record BrokerSettings(
                     maxDestinations,
                     maxConsumersPerConnection,
                     maxUnsettledPerConsumer,
+                    DEFAULT_ARRANGEMENTS,
                     HeapLimit.NONE);
         }
 
@@ -460,6 +469,20 @@ public record BrokerSettings(
                     maxDestinations,
                     maxConsumersPerConnection,
                     maxUnsettledPerConsumer,
+                    maxWildcardArrangements,
+                    heap);
+        }
+
+        public Limits withMaxWildcardArrangements(int changed) {
+            return new Limits(
+                    maxMessageBytes,
+                    maxTransactionBytes,
+                    maxTransactionMessages,
+                    memoryBudgetBytes,
+                    maxDestinations,
+                    maxConsumersPerConnection,
+                    maxUnsettledPerConsumer,
+                    changed,
                     heap);
         }
 
@@ -472,6 +495,7 @@ public record BrokerSettings(
                     maxDestinations,
                     maxConsumersPerConnection,
                     maxUnsettledPerConsumer,
+                    maxWildcardArrangements,
                     changed);
         }
     }

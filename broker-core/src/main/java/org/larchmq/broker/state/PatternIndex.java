@@ -6,8 +6,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,16 +25,14 @@ import org.larchmq.message.Wildcards;
  */
 @NullMarked
 public final class PatternIndex {
-    public static final int MAX_SHAPES = 64;
-
     private final Map<String, Destination> byName = new LinkedHashMap<>();
     private final Map<Shape, Integer> patternsByShape = new LinkedHashMap<>();
     private Map<Destination, List<Destination>> matchesByTopic = new HashMap<>();
     private long version;
 
     /** The number of words before the tail, the positions of {@code *} among them, and the tail. */
-    private record Shape(int length, BitSet stars, String tail) {
-        static Shape of(String pattern) {
+    public record Shape(int length, BitSet stars, String tail) {
+        public static Shape of(String pattern) {
             List<String> words = Wildcards.words(pattern);
             String tail = Wildcards.tail(words);
             BitSet stars = new BitSet();
@@ -72,9 +72,8 @@ public final class PatternIndex {
         return version;
     }
 
-    /** Whether a new pattern stays within {@link #MAX_SHAPES}. */
-    public boolean admitsShapeOf(String pattern) {
-        return patternsByShape.size() < MAX_SHAPES || patternsByShape.containsKey(Shape.of(pattern));
+    public Set<Shape> shapes() {
+        return Collections.unmodifiableSet(patternsByShape.keySet());
     }
 
     /** Returns the patterns that get a destination's messages; none unless it is a permanent topic. */
@@ -98,11 +97,11 @@ public final class PatternIndex {
     /** Like {@link #matching}, for a topic that need not exist. The result is not cached. */
     public List<Destination> match(String topic) {
         List<String> words = Wildcards.words(topic);
-        List<Destination> matches = new ArrayList<>();
+        Set<Destination> matches = new LinkedHashSet<>();
         for (Shape shape : patternsByShape.keySet()) {
             Destination pattern = shape.fits(words.size()) ? byName.get(shape.patternFor(words)) : null;
             // wildcard characters in the topic's own name can lead several shapes to one pattern
-            if (pattern != null && !matches.contains(pattern)) matches.add(pattern);
+            if (pattern != null) matches.add(pattern);
         }
         return List.copyOf(matches);
     }

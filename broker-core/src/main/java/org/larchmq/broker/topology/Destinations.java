@@ -36,6 +36,10 @@ public final class Destinations {
         this.names = new ForeignNameGuard(settings.destinations(), state);
     }
 
+    BrokerSettings.Limits limits() {
+        return settings.limits();
+    }
+
     ForeignNameGuard names() {
         return names;
     }
@@ -82,7 +86,7 @@ public final class Destinations {
     Destination wake(String name) {
         Lifetime lifetime = dormant.lifetimeOf(name).orElseThrow();
         if (lifetime == Lifetime.ON_DEMAND) onDemandTopics.makeRoom();
-        else checkCount();
+        checkCount();
         return openTopic(name, lifetime);
     }
 

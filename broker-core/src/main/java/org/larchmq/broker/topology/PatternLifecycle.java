@@ -2,6 +2,7 @@ package org.larchmq.broker.topology;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
@@ -29,6 +30,7 @@ public final class PatternLifecycle {
     private final Foundation shard;
     private final PatternIndex index;
     private final Destinations destinations;
+    private final ArrangementLimit arrangements;
     private final Set<Destination> unusedAtLastSweep = new HashSet<>();
     private int creationsSinceSweep;
     private boolean isSweepScheduled;
@@ -37,14 +39,16 @@ public final class PatternLifecycle {
         this.shard = shard;
         this.index = shard.state().patterns();
         this.destinations = destinations;
+        this.arrangements = new ArrangementLimit(index, destinations.limits().maxWildcardArrangements());
     }
 
     /**
      * Returns the internal topic of a pattern, and creates it if necessary.
      *
+     * @param client against whose share a new arrangement of wildcards counts; empty for none
      * @throws ProtocolException LIMIT_REACHED
      */
-    public Destination open(String pattern) {
+    public Destination open(String pattern, String client) {
         Destination existing = index.find(pattern);
         if (existing != null) {
             unusedAtLastSweep.remove(existing);
@@ -52,8 +56,8 @@ public final class PatternLifecycle {
         }
         shard.journal().require(FeatureLevel.V2, "a wildcard subscription");
         // unused patterns count against no user's quota, so they must not fill the broker's limits
-        if (!admits(pattern) || ++creationsSinceSweep % CREATIONS_PER_CLEANUP == 0) unused().forEach(this::delete);
-        if (!admits(pattern)) throw limitReached(pattern);
+        if (++creationsSinceSweep % CREATIONS_PER_CLEANUP == 0) unused().forEach(this::delete);
+        reserve(pattern, client);
         destinations.checkCount();
         int id = shard.state().nextId();
         shard.journal().append(new PatternCreated(id, pattern));
@@ -61,19 +65,25 @@ public final class PatternLifecycle {
         return shard.state().destination(id);
     }
 
-    private boolean admits(String pattern) {
-        return index.all().size() < MAX_PATTERNS && index.admitsShapeOf(pattern);
+    /**
+     * Makes room for a pattern that a client is about to subscribe to.
+     *
+     * @throws ProtocolException LIMIT_REACHED
+     */
+    public void reserve(String pattern, String client) {
+        if (index.find(pattern) != null || claim(pattern, client).isEmpty()) return;
+        unused().forEach(this::delete);
+        claim(pattern, client).ifPresent(problem -> {
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED,
+                    "cannot subscribe to '" + pattern + "': " + problem
+                            + " use an existing pattern with a selector, or delete unused subscriptions and patterns");
+        });
     }
 
-    private ProtocolException limitReached(String pattern) {
-        String limit = index.admitsShapeOf(pattern)
-                ? MAX_PATTERNS + " different patterns"
-                : PatternIndex.MAX_SHAPES + " different arrangements of wildcards";
-        return new ProtocolException(
-                ErrorCode.LIMIT_REACHED,
-                "cannot subscribe to '" + pattern + "': subscriptions already use " + limit
-                        + ", which is the maximum; use an existing pattern with a selector, or delete unused"
-                        + " subscriptions and patterns");
+    private Optional<String> claim(String pattern, String client) {
+        if (index.all().size() < MAX_PATTERNS) return arrangements.claim(pattern, client);
+        return Optional.of("subscriptions already use " + MAX_PATTERNS + " different patterns, which is the maximum;");
     }
 
     /** Starts deleting unused patterns, such as those of non-durable subscribers before a restart. */

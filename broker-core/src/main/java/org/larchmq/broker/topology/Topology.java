@@ -106,7 +106,13 @@ public final class Topology {
     }
 
     private Destination openTopicOf(SubscriptionDefinition definition) {
-        if (definition.isPattern()) return patterns.open(definition.topic());
+        if (definition.isPattern()) {
+            // an active subscription has been admitted, and must get its new partitions
+            boolean isActive = definition.state() == SubscriptionDefinition.State.ACTIVE;
+            return patterns.open(
+                    definition.topic(),
+                    isActive ? ArrangementLimit.NO_CLIENT : definition.terms().owner());
+        }
         return destinations.openTopic(
                 definition.topic(), definition.terms().isManaged() ? Lifetime.ON_DEMAND : Lifetime.BY_SETTINGS);
     }
@@ -144,7 +150,7 @@ public final class Topology {
         return lookup;
     }
 
-    PatternLifecycle patterns() {
+    public PatternLifecycle patterns() {
         return patterns;
     }
 
@@ -158,6 +164,6 @@ public final class Topology {
 
     /** Opens a wildcard pattern without a subscription. */
     public Destination openPattern(String name) {
-        return patterns.open(name);
+        return patterns.open(name, ArrangementLimit.NO_CLIENT);
     }
 }

@@ -22,7 +22,6 @@ import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
-import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -252,8 +251,10 @@ class WildcardSubscriptionTest extends RetainedOrders {
 
     @Test
     void fanOutIsBoundedWhenSubscribing() {
+        restartWith(
+                SimulatedBroker.SETTINGS.with(SimulatedBroker.SETTINGS.limits().withMaxWildcardArrangements(64)));
         SimulatedClient first = subscribe("#", 0);
-        for (int i = 1; i < PatternIndex.MAX_SHAPES; i++) subscribe("a.".repeat(i) + "#", 0);
+        for (int i = 1; i < 64; i++) subscribe("a.".repeat(i) + "#", 0);
         subscribe("b.#", 0);
         assertThat(subscribe(broker.connect(), "a.*", 0).text()).contains("64 different arrangements");
         first.disconnect();
@@ -300,7 +301,7 @@ class WildcardSubscriptionTest extends RetainedOrders {
         var patterns = new PatternLifecycle(
                 new Foundation(state, journal, broker.shard.log(), null, broker.loop, clock),
                 new Destinations(SimulatedBroker.SETTINGS, state, journal));
-        assertThatThrownBy(() -> patterns.open("prices.>"))
+        assertThatThrownBy(() -> patterns.open("prices.>", ""))
                 .hasMessageContainingAll("wildcard", "larchmq cluster upgrade");
         assertThat(state.patterns().all()).isEmpty();
     }

@@ -453,6 +453,7 @@ public final class Configuration {
                 wholeNumber(SettingKeys.MAX_DESTINATIONS),
                 wholeNumber(SettingKeys.MAX_CONSUMERS),
                 wholeNumber(SettingKeys.MAX_UNSETTLED),
+                wholeNumber(SettingKeys.MAX_ARRANGEMENTS),
                 heap.isEnabled() ? heap : HeapLimit.NONE);
     }
 

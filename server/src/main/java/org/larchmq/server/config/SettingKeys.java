@@ -267,6 +267,11 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             Limits.DEFAULT.maxUnsettledPerConsumer(),
             "Maximum unacknowledged messages per consumer; delivery to it pauses at the limit.");
+    static final SettingKey MAX_ARRANGEMENTS = key(
+            "limits.maxWildcardArrangements",
+            WHOLE_NUMBER,
+            Limits.DEFAULT.maxWildcardArrangements(),
+            "Maximum number of different arrangements of wildcards in subscriptions, up to 4096; one client may introduce a quarter of them.");
 
     static final SettingKey MAX_DELIVERIES = ofDestinations(DestinationSettings.MAX_DELIVERIES, WHOLE_NUMBER);
     static final SettingKey REDELIVERY_DELAYS = ofDestinations(DestinationSettings.REDELIVERY_DELAYS, DURATIONS);

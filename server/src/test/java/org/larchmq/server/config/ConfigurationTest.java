@@ -123,6 +123,7 @@ class ConfigurationTest {
         texts.put("limits.maxDestinations", "35");
         texts.put("limits.maxConsumersPerConnection", "36");
         texts.put("limits.maxUnsettledPerConsumer", "37");
+        texts.put("limits.maxWildcardArrangements", "38");
         texts.put("redelivery.maxDeliveries", "41");
         texts.put("redelivery.delays", "42ms, 1s");
         texts.put("redelivery.deadLetterQueue", "dead.letters");
