@@ -64,6 +64,11 @@ public final class Door implements BrokerDoor {
     }
 
     @Override
+    public boolean createsOnFirstUse() {
+        return rooms.topology().destinations().createsOnFirstUse();
+    }
+
+    @Override
     public boolean deduplicatesResends(boolean isTopic, String name) {
         return rooms.sends().deduplicator().deduplicatesResends(isTopic, name);
     }

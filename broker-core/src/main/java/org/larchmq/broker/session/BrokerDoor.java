@@ -22,6 +22,9 @@ public interface BrokerDoor {
     /** The client ids that all protocols share. Any thread. */
     ClientIds clientIds();
 
+    /** The setting {@code destinations.createOnFirstUse}. */
+    boolean createsOnFirstUse();
+
     /** Whether a destination drops a message with a repeated RocketMQ key even if it may be a deliberate second send. */
     boolean deduplicatesResends(boolean isTopic, String name);
 

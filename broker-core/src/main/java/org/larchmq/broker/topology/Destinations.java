@@ -65,7 +65,7 @@ public final class Destinations {
         return create(kind, name);
     }
 
-    boolean createsOnFirstUse() {
+    public boolean createsOnFirstUse() {
         return settings.destinations().createOnFirstUse();
     }
 

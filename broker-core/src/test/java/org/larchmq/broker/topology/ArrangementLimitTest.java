@@ -65,6 +65,8 @@ class ArrangementLimitTest extends MqttDevices {
 
     @Test
     void aMessageReachesHundredsOfArrangementsOrIsRefusedForItsSize() {
+        settings = settings.with(settings.store().withSegmentSize(1 << 20));
+        crash();
         SimulatedClient hub = device("hub");
         for (int i = 1; i <= 300; i++)
             assertThat(refusal(hub, filter(i), false)).isEmpty();

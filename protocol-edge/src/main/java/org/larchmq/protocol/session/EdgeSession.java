@@ -53,6 +53,7 @@ public final class EdgeSession {
     private final Set<ProducerCredit> producers = new LinkedHashSet<>(0);
     private final Set<ProducerCredit> closingProducers = new LinkedHashSet<>(0);
     private final ClientIdClaim clientId = new ClientIdClaim();
+    private @Nullable Address keptOpen;
     private final long producerId = RANDOM.nextLong() >>> 2; // RocketMQ clients need it as a positive offset
     private long lastSequence;
     private long lastTransactionId;
@@ -161,6 +162,12 @@ public final class EdgeSession {
         destinations.open(address, done);
     }
 
+    /** Like {@link #open}, for the one destination that {@link #release} leaves open. */
+    public void keepOpen(Address address, Consumer<Answer> done) {
+        keptOpen = address;
+        open(address, done);
+    }
+
     /** Whether the session has a handle, and so the destination existed at its last use. */
     public boolean isOpen(Address address) {
         return destinations.find(address) != null;
@@ -168,7 +175,7 @@ public final class EdgeSession {
 
     /** Closes a destination's handle, which would block its deletion. A later send opens it again. */
     public void release(Address address) {
-        destinations.release(address);
+        if (!address.equals(keptOpen)) destinations.release(address);
     }
 
     public void delete(Address address, Consumer<Answer> done) {
@@ -190,7 +197,7 @@ public final class EdgeSession {
     /** Drops the handle of each destination that is deleted, so that the next send opens it again, and tells the one listener. */
     public void onDestinationDeleted(Consumer<Address> listener) {
         channel.onDestinationDeleted(address -> {
-            destinations.release(address);
+            if (!address.equals(keptOpen)) destinations.release(address);
             listener.accept(address);
         });
     }

@@ -157,8 +157,37 @@ final class Handshake implements Claimant {
                     requireNonNull(caller), connect.version().title());
             edge.countNoAttemptOnLoss();
             if (!connect.isV5()) edge.stopAtRefusal();
-            edge.claimClientId(clientId, () -> resume(edge, requireNonNull(slot)));
+            edge.claimClientId(clientId, () -> openWillTopic(edge, () -> resume(edge, requireNonNull(slot))));
         }));
+    }
+
+    /** A will that could not create its topic is accepted only if that exists, and the connection then keeps the topic in use. */
+    private void openWillTopic(EdgeSession edge, Runnable then) {
+        Publication asked = will;
+        if (asked == null || !needsExistingTopic(edge.caller(), Topics.target(asked.topic()))) {
+            then.run();
+            return;
+        }
+        edge.keepOpen(Topics.target(asked.topic()), answer -> {
+            // any other refusal may have passed when the will is due
+            if (answer instanceof Answer.Refused why
+                    && (why.code() == ErrorCode.AUTHORIZATION || why.code() == ErrorCode.INVALID_DESTINATION)) {
+                if (why.code() != ErrorCode.AUTHORIZATION
+                        || !service.services().policy().dropsForbidden()) {
+                    refuse(new Answer.Refused(why.code(), "the will cannot be published: " + why.why()));
+                    return;
+                }
+                ForbiddenPublications.recordDrop(service.services(), edge.caller(), clientId, asked.topic());
+                will = null;
+            }
+            then.run();
+        });
+    }
+
+    private boolean needsExistingTopic(Caller who, Address to) {
+        Leadership leadership = service.services().leadership();
+        return !to.kind().isTemporary()
+                && !(leadership.door().createsOnFirstUse() && leadership.allows(who, Permission.CREATE, to));
     }
 
     private void resume(EdgeSession edge, SessionSlot own) {

@@ -204,6 +204,29 @@ class MqttSecurityTest extends ProtocolSecurityFixture {
     }
 
     @Test
+    void withoutThePermissionToCreateAWillNeedsATopicThatExistsOrIsDormant() throws Exception {
+        revoke("create");
+        MqttTestClient observer = observe(user + "/#");
+        Publication will = Publication.of(topic, "offline", 1);
+        assertRefused(() -> connect(v5(user).will(will)), NOT_AUTHORIZED, "'create'");
+
+        broker.call(
+                "destination set",
+                "destination",
+                "topic://" + user + ".q",
+                "setting",
+                "deleteUnusedAfter",
+                "value",
+                "1ms");
+        observe(topic).disconnect();
+        SecuredBroker.await(() ->
+                !broker.call("destination list", "search", user).toString().contains(user + ".q"));
+        connect(v5(user).will(will)).disconnect(MqttClients.WITH_WILL);
+
+        assertThat(observer.take().text()).isEqualTo("offline");
+    }
+
+    @Test
     void aDeniedWillRefusesTheConnectionAndKeepsTheSession() throws Exception {
         MqttTestClient first = connect(v5(user).persistent());
 
