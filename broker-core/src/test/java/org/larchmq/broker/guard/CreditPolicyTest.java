@@ -216,7 +216,7 @@ class CreditPolicyTest extends GuardFixture {
         assertThat(broker.receipt(then -> withoutCredit.send(topic, urgent, then)))
                 .isEqualTo(ErrorCode.OK);
 
-        assertThat(producer.ask(500)).isZero();
+        assertThat(producer.ask(500)).isEqualTo(Answer.Granted.DEPENDS_ON_MESSAGE.messages());
     }
 
     @Test
