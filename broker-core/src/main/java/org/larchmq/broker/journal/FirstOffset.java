@@ -10,7 +10,7 @@ public record FirstOffset(int destinationId, int priority, long queueOffset) {
     /** Layout of a list, for the documentation. */
     static final String LIST = "places 4, per place: destinationId 4, priority 1, queueOffset 8";
 
-    static final int BYTES = 13;
+    public static final int BYTES = 13;
 
     static void encode(List<FirstOffset> places, ByteWriter out) {
         out.putInt(places.size());

@@ -7,6 +7,7 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.LastValuePriority;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.policy.DefaultExpiration;
 import org.larchmq.broker.policy.DestinationPolicy;
@@ -19,6 +20,7 @@ import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
+import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.topology.SessionDestinations;
@@ -44,6 +46,9 @@ public final class Admission {
     /** What a log entry needs beside the message in it. */
     private static final int ENTRY_OVERHEAD_BYTES = 2048;
 
+    /** The matching patterns for which that overhead has room. */
+    private static final int PATTERNS_IN_OVERHEAD = 64;
+
     private static final Answer.Refused NO_DEDUPLICATION = new Answer.Refused(
             ErrorCode.LIMIT_REACHED,
             DeduplicationId.PROPERTY
@@ -61,6 +66,8 @@ public final class Admission {
     private final DeduplicationId ids = new DeduplicationId();
     private final int maxMessageBytes;
     private final int maxWholeMessageBytes;
+    private final int maxEntryBytes;
+    private final PatternIndex patterns;
     private long settingsSeen = -1;
     private boolean hasDefaultTimeToLive;
     private boolean hasReadOnly;
@@ -83,6 +90,8 @@ public final class Admission {
         this.persistence = new PersistenceRule(policy, settings);
         this.valuePriority = new LastValuePriority(policy);
         this.maxMessageBytes = maxMessageBytes;
+        this.maxEntryBytes = maxEntryBytes;
+        this.patterns = shard.state().patterns();
         int storableBytes = Math.min(maxMessageBytes, maxEntryBytes - ENTRY_OVERHEAD_BYTES);
         this.maxWholeMessageBytes = Math.min(storableBytes, BrokerSession.LARGEST_WHOLE_MESSAGE_BYTES);
     }
@@ -210,10 +219,23 @@ public final class Admission {
     Answer.Refused admitCopy(Destination destination, MessageRef message, boolean isScheduled) {
         if (message.size() > maxWholeMessageBytes)
             return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(message.size()));
+        if (!fitsBesidePatterns(destination, message))
+            return new Answer.Refused(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the message does not fit into a log entry beside the "
+                            + patterns.matching(destination).size()
+                            + " wildcard patterns that match its topic; send a smaller one, or raise store.segmentSize");
         if (isScheduled && isScheduleFull(destination))
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, scheduleFull());
         applyPersistence(destination, message);
         return null;
+    }
+
+    private boolean fitsBesidePatterns(Destination destination, MessageRef message) {
+        int fitting =
+                PATTERNS_IN_OVERHEAD + (maxEntryBytes - ENTRY_OVERHEAD_BYTES - message.size()) / FirstOffset.BYTES;
+        return patterns.shapeCount() <= fitting
+                || patterns.matching(destination).size() <= fitting;
     }
 
     /** The part of admission that decides whether a message is persistent, for callers that depend on it earlier. */

@@ -72,6 +72,10 @@ public final class PatternIndex {
         return version;
     }
 
+    public int shapeCount() {
+        return patternsByShape.size();
+    }
+
     public Set<Shape> shapes() {
         return Collections.unmodifiableSet(patternsByShape.keySet());
     }

@@ -41,7 +41,7 @@ final class ArrangementLimit {
     Optional<String> claim(String pattern, String client) {
         Shape shape = Shape.of(pattern);
         if (index.shapes().contains(shape)) return Optional.empty();
-        if (index.shapes().size() >= maxTotal)
+        if (index.shapeCount() >= maxTotal)
             return Optional.of(
                     "subscriptions already use " + maxTotal
                             + " different arrangements of wildcards, the maximum (limits.maxWildcardArrangements); raise that,");

@@ -31,6 +31,7 @@ public abstract class PricesQueue {
 
     protected final SimulatedClock clock = new SimulatedClock();
     protected SimulatedDisk disk = new SimulatedDisk(1);
+    protected int segmentBytes = 64 << 10;
     protected BrokerSettings settings = SimulatedBroker.SETTINGS;
     protected SimulatedBroker broker;
     protected SimulatedClient producer;
@@ -42,7 +43,12 @@ public abstract class PricesQueue {
 
     protected final void start() {
         broker = new SimulatedBroker(
-                disk, clock, false, false, settings, new SimulatedBroker.SmallLog(64 << 10, new Random(lastNumber)));
+                disk,
+                clock,
+                false,
+                false,
+                settings,
+                new SimulatedBroker.SmallLog(segmentBytes, new Random(lastNumber)));
         producer = broker.connect("");
     }
 

@@ -65,7 +65,7 @@ class ArrangementLimitTest extends MqttDevices {
 
     @Test
     void aMessageReachesHundredsOfArrangementsOrIsRefusedForItsSize() {
-        settings = settings.with(settings.store().withSegmentSize(1 << 20));
+        segmentBytes = 1 << 20;
         crash();
         SimulatedClient hub = device("hub");
         for (int i = 1; i <= 300; i++)
@@ -73,7 +73,7 @@ class ArrangementLimitTest extends MqttDevices {
         int tooLargeBytes = broker.shard.log().maxPayloadBytes() - 3_000;
 
         assertThat(tryPublish(producer, filter(0), new Draft().bodyBytes(tooLargeBytes)))
-                .isNotEqualTo(ErrorCode.OK);
+                .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
         publish(producer, filter(0), 1, new Draft());
 
         assertThat(hub.deliveries).hasSize(300);
