@@ -289,7 +289,8 @@ limits:
   ## Maximum unacknowledged messages per consumer; delivery to it pauses at the limit.
   # maxUnsettledPerConsumer: 100000
 
-  ## Maximum number of different arrangements of wildcards in subscriptions, up to 4096; one client may introduce a quarter of them.
+  ## Maximum number of different arrangements of wildcards in subscriptions, up to 4096; one client
+  ## may introduce a quarter of them.
   # maxWildcardArrangements: 2048
 
 redelivery:
