@@ -253,6 +253,12 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
         <configuration>
           <java>
@@ -289,6 +295,10 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
             <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
+            <executions><execution><id>sources</id><phase>none</phase></execution></executions>
           </plugin>
         </plugins>
       </build>
@@ -346,16 +356,10 @@
       <modules><module>bench/peerbench</module></modules>
     </profile>
     <profile>
-      <!-- adds sources and Javadoc jars, and more in server/pom.xml: see docs/internals/releasing.md -->
+      <!-- adds Javadoc jars, and more in server/pom.xml: see docs/internals/releasing.md -->
       <id>release</id>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
             <configuration>

@@ -1,22 +1,24 @@
-<!-- Ant: lays out the artifacts of bom/pom.xml, and their parent POMs, as a Maven repository. -->
+<!-- Ant: lays out the artifacts of bom/pom.xml, with their sources and parent POMs, as a Maven repository. -->
 <project name="repository" default="repository">
   <macrodef name="publish">
     <attribute name="artifact"/>
     <attribute name="file"/>
     <attribute name="type"/>
+    <attribute name="suffix" default=""/>
     <sequential>
-      <copy file="${checkout}/@{file}" tofile="${repository}/org/larchmq/@{artifact}/${version}/@{artifact}-${version}.@{type}"/>
+      <copy file="${checkout}/@{file}" tofile="${repository}/org/larchmq/@{artifact}/${version}/@{artifact}-${version}@{suffix}.@{type}"/>
     </sequential>
   </macrodef>
 
   <macrodef name="module">
     <attribute name="name"/>
     <attribute name="directory" default="@{name}"/>
-    <attribute name="file" default="larchmq-@{name}-${version}.jar"/>
+    <attribute name="finalName" default="larchmq-@{name}-${version}"/>
     <attribute name="type" default="jar"/>
     <sequential>
       <publish artifact="larchmq-@{name}" file="@{directory}/pom.xml" type="pom"/>
-      <publish artifact="larchmq-@{name}" file="@{directory}/target/@{file}" type="@{type}"/>
+      <publish artifact="larchmq-@{name}" file="@{directory}/target/@{finalName}.@{type}" type="@{type}"/>
+      <publish artifact="larchmq-@{name}" file="@{directory}/target/@{finalName}-sources.jar" suffix="-sources" type="jar"/>
     </sequential>
   </macrodef>
 
@@ -37,10 +39,10 @@
     <module name="protocol-mqtt"/>
     <module name="cluster"/>
     <module name="broker"/>
-    <module name="ra-adapter" file="larchmq.rar" type="rar"/>
+    <module name="ra-adapter" finalName="larchmq" type="rar"/>
     <publish artifact="larchmq-javax" file="javax/pom.xml" type="pom"/>
     <module name="jms-provider-javax" directory="javax/jms-provider"/>
-    <module name="ra-adapter-javax" directory="javax/ra-adapter" file="larchmq-javax.rar" type="rar"/>
+    <module name="ra-adapter-javax" directory="javax/ra-adapter" finalName="larchmq-javax" type="rar"/>
     <checksum algorithm="SHA-1" fileext=".sha1">
       <fileset dir="${repository}" excludes="**/*.sha1"/>
     </checksum>

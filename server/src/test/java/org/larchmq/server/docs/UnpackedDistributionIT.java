@@ -64,6 +64,16 @@ class UnpackedDistributionIT {
     }
 
     @Test
+    void everyArtifactOfTheRepositoryHasItsSources() throws IOException {
+        for (String artifact : neededBy("larchmq-bom")) {
+            Path sources = published(artifact, "pom").resolveSibling(artifact + "-" + Archive.VERSION + "-sources.jar");
+            try (ZipFile zip = new ZipFile(sources.toFile())) {
+                assertThat(zip.stream().map(ZipEntry::getName)).as(artifact).anyMatch(name -> name.endsWith(".java"));
+            }
+        }
+    }
+
+    @Test
     void everyFileOfTheRepositoryHasItsChecksum() throws IOException {
         try (Stream<Path> files = Files.walk(home.resolve("repository"))) {
             assertThat(files.filter(file ->
