@@ -19,8 +19,19 @@ final class Codecs {
                 ClientError.LIBRARY_MISSING,
                 "messages compressed with " + compression.text() + " need the library " + artifact(compression)
                         + ", which cannot be loaded (" + loaded.failure()
-                        + "): add its jar to the class path; the distribution has it in client/compression/",
+                        + "): " + remedy(compression) + "; the distribution has it in client/compression/",
                 loaded.failure());
+    }
+
+    /** An automatic module cannot require another module, so the JVM resolves the library only if the application does. */
+    private static String remedy(Compression compression) {
+        if (!LoadedCodec.class.getModule().isNamed()) return "add its jar to the class path";
+        String module = switch (compression) {
+            case LZ4 -> "org.lz4.java";
+            case ZSTD -> "com.github.luben.zstd_jni";
+        };
+        return "add 'requires " + module + ";' to module-info.java or start Java with --add-modules=" + module
+                + ", and put its jar on the module path";
     }
 
     private static String artifact(Compression compression) {
