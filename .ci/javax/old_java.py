@@ -12,7 +12,7 @@ QPID_JMS = {java: re.search(rf"(?m)^\| {java} \| ([\d.]+) \|$", PAGE)[1] for jav
 
 
 def jdk(java: int) -> Path:
-    """Returns JDK8_HOME or JDK11_HOME, or else a JDK from conda-forge."""
+    """Returns the directory in a variable such as JDK8_HOME, or else a JDK from conda-forge."""
     if given := os.environ.get(f"JDK{java}_HOME"):
         return Path(given)
     home = ROOT / f"target/jdk{java}"

@@ -11,7 +11,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -171,7 +171,7 @@ public final class Links implements Peers {
         encryptWith(mutualTls);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop, loop)
-                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .channel(usesEpoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -185,6 +185,12 @@ public final class Links implements Peers {
         }
         listener = bound.channel();
         return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /** A channel must have the transport of its event loop. */
+    @SuppressWarnings("deprecation") // the broker creates its loops with the API that Netty 4.1 and 4.2 share
+    private boolean usesEpoll() {
+        return loop.parent() instanceof EpollEventLoopGroup;
     }
 
     /** Takes connections from now on: this broker knows who it is. */
@@ -266,7 +272,7 @@ public final class Links implements Peers {
     ChannelFuture dial(InetSocketAddress to, ChannelHandler handler) {
         return new Bootstrap()
                 .group(loop)
-                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+                .channel(usesEpoll() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING_BYTES)

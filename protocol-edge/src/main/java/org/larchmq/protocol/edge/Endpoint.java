@@ -2,7 +2,6 @@ package org.larchmq.protocol.edge;
 
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.netty.channel.epoll.Epoll;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -27,6 +26,7 @@ import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.protocol.net.Listener;
 import org.larchmq.protocol.net.LoginDelays;
 import org.larchmq.protocol.net.LoopTasks;
+import org.larchmq.protocol.net.NativeTransport;
 import org.larchmq.protocol.net.NextTurn;
 import org.larchmq.protocol.net.OpenFiles;
 import org.larchmq.protocol.net.SocketBudget;
@@ -114,7 +114,7 @@ public final class Endpoint implements AutoCloseable {
         this.memory = new ConnectionMemory(memoryBytes);
         this.turns = new Turns(System::nanoTime, this::afterOthersOnShard, this::atEndOfThisTurn);
         // only the native transport has a timer for less than a millisecond
-        boolean gathers = this.settings.tuning().gatherDeliveries() && Epoll.isAvailable();
+        boolean gathers = this.settings.tuning().gatherDeliveries() && NativeTransport.isEnabled();
         this.paces = new DeliveryPace.Loop(System::nanoTime, gathers ? this::afterHold : null);
         OpenFiles openFiles = OpenFiles.ofThisProcess();
         int wanted = this.settings.maxConnections();

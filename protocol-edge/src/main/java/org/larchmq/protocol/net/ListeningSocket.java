@@ -1,7 +1,6 @@
 package org.larchmq.protocol.net;
 
 import io.netty.channel.ChannelException;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -20,7 +19,7 @@ sealed interface ListeningSocket extends Closeable {
 
     /** Takes an address with the transport that the event loops use. @throws IOException when it cannot be taken */
     static ListeningSocket bind(InetSocketAddress address) throws IOException {
-        return Epoll.isAvailable() ? OfLinux.bind(address) : OfJava.bind(address);
+        return NativeTransport.isEnabled() ? OfLinux.bind(address) : OfJava.bind(address);
     }
 
     int port();
