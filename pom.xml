@@ -57,6 +57,7 @@
     -->
     <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=160m
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</surefire.jvm.args>
+    <surefire.access.args/>
     <!-- JUnit tags of the other test tiers: see the profiles ci and soak -->
     <excludedGroups>slow,integration,soak</excludedGroups>
     <soak>false</soak>
@@ -195,7 +196,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.2</version>
           <configuration>
-            <argLine>-Xmx${surefire.heap} ${surefire.jvm.args}</argLine>
+            <argLine>-Xmx${surefire.heap} ${surefire.jvm.args} ${surefire.access.args}</argLine>
             <forkCount>${forkCount}</forkCount>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
@@ -274,6 +275,16 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>jdk-23-and-later</id>
+      <activation><jdk>[23,)</jdk></activation>
+      <properties>
+        <!-- javac no longer runs the annotation processors on the class path by default, and JMH needs its own -->
+        <maven.compiler.proc>full</maven.compiler.proc>
+        <!-- the launchers' options, so that tests use the transport and buffers of a real broker -->
+        <surefire.access.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</surefire.access.args>
+      </properties>
+    </profile>
     <profile>
       <!-- for ./larchmq: unbinds the test goals, since skipping them would still download the test dependencies -->
       <id>distribution-only</id>

@@ -14,6 +14,7 @@
   <properties>
     <forkCount>1</forkCount>
     <automatic.module.name>org.larchmq.samples</automatic.module.name>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>

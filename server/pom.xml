@@ -14,6 +14,7 @@
   <properties>
     <automatic.module.name>org.larchmq.server</automatic.module.name>
     <distribution>${project.build.directory}/larchmq</distribution>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
@@ -355,7 +356,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <includes><include>**/*ConsoleIT.java</include></includes>
-                  <argLine>-Xmx2g ${surefire.jvm.args}</argLine>
+                  <argLine>-Xmx2g ${surefire.jvm.args} ${surefire.access.args}</argLine>
                 </configuration>
               </execution>
             </executions>

@@ -18,6 +18,7 @@
     <pooled-jms.version>3.2.6</pooled-jms.version>
     <spring.version>7.1.1</spring.version>
     <tck.common.version>11.1.0</tck.common.version>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
 
   <properties>
     <automatic.module.name>org.larchmq.upgrade</automatic.module.name>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>

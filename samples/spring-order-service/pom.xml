@@ -17,6 +17,7 @@
     <forkCount>1</forkCount>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencyManagement>
