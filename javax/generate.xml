@@ -50,7 +50,8 @@
       <delete includeEmptyDirs="true" if:set="changed">
         <fileset dir="${output}" includes="*/**" excludes="staged/**,antrun/**" defaultexcludes="false" followsymlinks="false"/>
       </delete>
-      <move file="${staged}" tofile="${generated}" if:set="changed"/>
+      <!-- Copying resets the file modes, which go into the sources jar. After a replacement they depend on the file system. -->
+      <copy todir="${generated}" if:set="changed"><fileset dir="${staged}"/></copy>
       <delete dir="${staged}"/>
     </sequential>
   </macrodef>

@@ -13,6 +13,7 @@ from zipfile import ZipFile
 from harness import PASSWORD, run, start, wait_for
 
 USER = "rehearsal"
+TOKEN = base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()
 CENTRAL_PORT, REGISTRY_PORT = 8443, 5000  # in a private network namespace
 
 
@@ -38,7 +39,7 @@ class _CentralHandler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         call, states = self.path.removeprefix("/api/v1/publisher/"), self.server.states
-        if self.headers["Authorization"] != "Bearer " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode():
+        if self.headers["Authorization"] != f"Bearer {TOKEN}":
             self.reply(401)
         elif call.startswith("upload?") and "publishingType=USER_MANAGED" in call:
             [part] = email.message_from_bytes(f"Content-Type: {self.headers['Content-Type']}\r\n\r\n".encode() + body).get_payload()
