@@ -607,7 +607,7 @@ public final class SimulatedClient implements SessionOutput {
     /** The same message with a key (JMSXGroupID). */
     public static byte[] keyed(String key, byte[] message) {
         byte[] keyed = with(GroupId.PROPERTY, key, message);
-        keyed[MessageLayout.FLAGS] |= MessageLayout.FLAG_KEYED;
+        keyed[MessageLayout.FLAGS] |= (byte) MessageLayout.FLAG_KEYED;
         return keyed;
     }
 
