@@ -96,7 +96,7 @@ final class Handshake implements Claimant {
                     "connect",
                     clientId,
                     " has no permissions; log in, or have an administrator run `larchmq permission grant`");
-        if (will != null && isDropped(will.topic(), who)) will = null;
+        if (will != null && isDropped(will.topic(), who.withClientId(clientId))) will = null;
         if (will != null) {
             Leadership leadership = service.services().leadership();
             InboundMessage.check(

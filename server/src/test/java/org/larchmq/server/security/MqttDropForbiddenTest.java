@@ -43,6 +43,23 @@ class MqttDropForbiddenTest {
                         .contains("larchmq_mqtt_publications_dropped_total 10"));
                 SecuredBroker.await(() -> broker.items("audit").toString().contains("mqtt.dropForbidden"));
 
+                broker.call("role add", "role", "devices");
+                broker.call(
+                        "permission grant",
+                        "role",
+                        "devices",
+                        "permissions",
+                        "send,create",
+                        "pattern",
+                        "${user}.${clientid}");
+                broker.addUser("pump", "devices");
+                var login = v311("p7").user("pump", broker.password).will(Publication.of("pump/p7", "own will", 1));
+                try (var device = MqttTestClient.connect(port, login)) {
+                    device.publish("pump/p7", "own topic", 1);
+                }
+                assertThat(List.of(centre.take().text(), centre.take().text()))
+                        .containsExactly("own topic", "own will");
+
                 broker.call("destination set", "destination", "topic://site.a", "setting", "readOnly", "value", "true");
                 bridge.writePublish(Publication.of("site/a", "worth repeating", 1));
                 assertThat(bridge.awaitClosed()).isEmpty();
