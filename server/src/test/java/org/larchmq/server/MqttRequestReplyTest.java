@@ -28,7 +28,7 @@ class MqttRequestReplyTest {
     private static final byte[] BINARY = {-1, 0, 10};
 
     @Test
-    void requestsAndRepliesPassBetweenMqttAndTheOtherProtocols(@TempDir Path directory) throws Exception {
+    void requestsRepliesAndRetainedValuesPassBetweenMqttAndTheOtherProtocols(@TempDir Path directory) throws Exception {
         try (var broker = new AdministeredBroker(directory, "mqtt.port=0", "stomp.port=0", "amqp.port=0").start();
                 var mqtt = MqttTestClient.connect(
                         broker.protocolPort("mqtt.port"),
@@ -47,6 +47,18 @@ class MqttRequestReplyTest {
             stomp.send("/topic/device", "", "reply-to:/temp-queue/r", "correlation-id:7");
             respond(mqtt);
             assertThat(stomp.receive().header("correlation-id")).isEqualTo("7");
+
+            stomp.send("/topic/config.a", "from STOMP", "ActiveMQ.Retain:true");
+            try (JMSContext amqp = new JmsConnectionFactory("amqp://127.0.0.1:" + broker.protocolPort("amqp.port"))
+                    .createContext(JMSContext.SESSION_TRANSACTED)) {
+                amqp.createProducer()
+                        .setProperty("JMS_LARCH_RETAIN", true)
+                        .send(amqp.createTopic("config.b"), "from AMQP");
+                amqp.commit();
+            }
+            mqtt.subscribe("config/#", 1);
+            assertThat(List.of(mqtt.take().text(), mqtt.take().text()))
+                    .containsExactlyInAnyOrder("from STOMP", "from AMQP");
         }
     }
 

@@ -85,11 +85,11 @@ public final class DeduplicationId {
         for (int left = in.getUnsignedShort(); left > 0; left--) {
             int nameBytes = in.getUnsignedShort();
             in.skip(nameBytes);
-            if (isAfter(PROPERTY, nameBytes)) {
+            if (isAfter(in, PROPERTY, nameBytes)) {
                 byte[] id = readValue();
                 isFromOwnProperty = id != null;
                 if (id != null) return id;
-            } else if (isAfter(ARTEMIS_PROPERTY, nameBytes)) {
+            } else if (isAfter(in, ARTEMIS_PROPERTY, nameBytes)) {
                 artemisId = readValue();
             } else {
                 Values.skip(in);
@@ -98,7 +98,8 @@ public final class DeduplicationId {
         return artemisId;
     }
 
-    private boolean isAfter(String name, int nameBytes) {
+    /** Whether the reader has just skipped this ASCII name. */
+    static boolean isAfter(ByteReader in, String name, int nameBytes) {
         if (nameBytes != name.length()) return false;
         int nameAt = in.position() - nameBytes;
         for (int i = nameBytes - 1; i >= 0; i--) if (in.buffer().get(nameAt + i) != name.charAt(i)) return false;

@@ -52,6 +52,7 @@ public final class ExtensionRules {
             case CLASSIC_DELAY -> delayMillis(value);
             case "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> checkNotScheduled(name, value);
             case DeduplicationId.PROPERTY -> checkId(name, value.toString());
+            case RetainRequest.PROPERTY -> RetainRequest.check(value);
             case MESSAGE, SESSION ->
                 throw ProtocolException.malformed("property " + name + " is reserved and cannot be set");
             default -> {} // also what the provider sets on delivery, because applications copy it

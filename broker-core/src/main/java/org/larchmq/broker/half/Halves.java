@@ -215,11 +215,15 @@ public final class Halves {
                             + messages.bytes() + "; send fewer or smaller ones");
         }
         if (!admission.hasRoom()) return new Answer.Refused(ErrorCode.DISK_FULL, Admission.DISK_FULL);
-        return admission.admitAll(
+        Answer.Refused refusal = admission.admitAll(
                 destinations,
                 messages,
                 (refused, index) -> messages.count() == 1 ? refused : refused.atIndex(index),
                 this::whyNotTo);
+        if (refusal != null || !admission.retaining().hasAdmitted()) return refusal;
+        return new Answer.Refused(
+                ErrorCode.UNSUPPORTED,
+                "a transactional (half) message cannot be retained; use a local or XA transaction");
     }
 
     private Answer.Refused whyNotTo(Destination destination) {

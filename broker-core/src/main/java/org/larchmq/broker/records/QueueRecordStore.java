@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.send.Admission;
+import org.larchmq.broker.send.RetainingSends;
 import org.larchmq.broker.session.RecordStore;
+import org.larchmq.broker.session.Retainer;
 import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.RetainRequest;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
 import org.slf4j.Logger;
@@ -25,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Loads the records in steps, and admits changes to them. It reads and writes nothing until it is used. */
 @NullMarked
-public final class QueueRecordStore implements RecordStore {
+public final class QueueRecordStore implements RecordStore, RetainingSends.Records {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueRecordStore.class);
 
@@ -48,6 +52,8 @@ public final class QueueRecordStore implements RecordStore {
     private final List<Runnable> awaitingIndex = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
+    private @Nullable Retainer retainer;
+    private boolean isRetryScheduled;
     private boolean isIndexed;
     private int loads;
     /** The last key that the current load has passed to its listener; null when it is complete. */
@@ -82,11 +88,17 @@ public final class QueueRecordStore implements RecordStore {
         }
         awaitingIndex.add(task);
         if (awaitingIndex.size() > 1) return;
-        inSteps(queue::indexNext, () -> {
-            isIndexed = true;
-            awaitingIndex.forEach(Runnable::run);
-            awaitingIndex.clear();
-        });
+        inSteps(this::indexNext, this::indexed);
+    }
+
+    private int indexNext() {
+        return isIndexed ? -1 : queue.indexNext(record -> {});
+    }
+
+    private void indexed() {
+        isIndexed = true;
+        awaitingIndex.forEach(Runnable::run);
+        awaitingIndex.clear();
     }
 
     /** @param next handles one record and returns its size, or -1 at the end */
@@ -204,6 +216,68 @@ public final class QueueRecordStore implements RecordStore {
         shard.cycle().schedule();
     }
 
+    @Override
+    public void retainWith(Retainer next) {
+        retainer = next;
+    }
+
+    @Override
+    public boolean hasRetainer() {
+        return retainer != null;
+    }
+
+    @Override
+    public Retainer.Value prepare(String topic, MessageRef message) {
+        if (retainer == null)
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED,
+                    "this broker keeps no retained messages; add mqtt to network.protocols, or remove "
+                            + RetainRequest.PROPERTY);
+        if (loads > 0 && loadedUpTo != null) finishLoad();
+        return retainer.prepare(topic, message);
+    }
+
+    /** A send cannot wait for the remaining steps, and its limits depend on all records. */
+    private void finishLoad() {
+        while (!isIndexed) {
+            if (indexNext() < 0) indexed();
+        }
+        while (loadedUpTo != null) loadNext();
+    }
+
+    @Override
+    public void write(Retainer.Value value) {
+        queue.put(value.key(), value.bytes());
+        replaced(value.key(), value.bytes());
+    }
+
+    @Override
+    public void stage(long transactionId, Retainer.Value value) {
+        queue.stage(transactionId, value.key(), value.bytes());
+    }
+
+    @Override
+    public void applyCommitted() {
+        if (!isIndexed || !queue.isBehind()) return;
+        try {
+            while (queue.isBehind()) queue.indexNext(record -> replaced(record.key(), record.copyOfValue()));
+            queue.settleSuperseded();
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e;
+            if (isRetryScheduled) return;
+            isRetryScheduled = true;
+            shard.cycle().runLater(RETRY_MILLIS, () -> {
+                isRetryScheduled = false;
+                applyCommitted();
+            });
+        }
+    }
+
+    private void replaced(String key, byte[] value) {
+        announce(key, value);
+        if (retainer != null) retainer.replaced(key);
+    }
+
     private void checkLimits(String key, int valueBytes) {
         checkUsable();
         shard.journal().require(FeatureLevel.V3, "MQTT");
@@ -228,6 +302,8 @@ public final class QueueRecordStore implements RecordStore {
     private void checkUsable() {
         if (shard.cycle().isEnding()) throw stopping();
         if (!isIndexed) throw new IllegalStateException("the records are not loaded");
+        if (queue.isBehind())
+            throw new ProtocolException(ErrorCode.DISK_FULL, "the latest records cannot be read now; try again");
     }
 
     private void change(Runnable write) {

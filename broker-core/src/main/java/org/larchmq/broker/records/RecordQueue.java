@@ -7,9 +7,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
@@ -54,15 +56,27 @@ final class RecordQueue {
     }
 
     /** Indexes one more message of the backlog. Returns its size, or -1 at the end. */
-    int indexNext() {
+    int indexNext(Consumer<StoredRecord> indexed) {
         Lane lane = lane();
         if (lane == null) return -1;
         long offset = lane.nextPending(indexedUpTo);
-        if (offset >= lane.logged().endOffset()) return -1;
+        if (offset >= lane.logged().endOffset()) {
+            indexedUpTo = lane.logged().endOffset();
+            return -1;
+        }
         StoredRecord record = read(offset);
         indexedUpTo = offset + 1;
-        if (record != null) replace(record.key(), offset);
+        if (record != null) {
+            replace(record.key(), offset);
+            indexed.accept(record);
+        }
         return row.sizeBytes();
+    }
+
+    /** Whether a transaction has added records that are not indexed yet. */
+    boolean isBehind() {
+        Lane lane = lane();
+        return lane != null && indexedUpTo < lane.logged().endOffset();
     }
 
     boolean hasUnreadable() {
@@ -100,20 +114,33 @@ final class RecordQueue {
         unreadableByKeyHash.remove(hash);
     }
 
-    private void append(String key, byte[] value) {
+    /** The record joins the queue when its transaction commits. */
+    void stage(long transactionId, String key, byte[] value) {
+        append(transactionId, MessageEntry.IN_TRANSACTION, key, value);
+    }
+
+    private int queueId() {
         if (shard.state().recordQueue() == null) {
             shard.journal()
                     .append(new DestinationCreated(
                             shard.state().nextId(), DestinationKind.QUEUE, Destination.STORED_RECORD_QUEUE));
         }
-        int id = shard.state().recordQueue().id();
-        long offset = shard.state().nextQueueOffset(id, StoredRecord.PRIORITY);
-        MessageRef message =
-                StoredRecord.encode(key, value, offset, shard.clock().currentTimeMillis());
-        shard.journal()
-                .appendAccepted(
-                        new MessageStored().set(id, 0, offset, false, Destination.STORED_RECORD_QUEUE, message));
+        return shard.state().recordQueue().id();
+    }
+
+    private void append(String key, byte[] value) {
+        long offset = shard.state().nextQueueOffset(queueId(), StoredRecord.PRIORITY);
+        append(0, offset, key, value);
+        indexedUpTo = offset + 1;
         replace(key, offset);
+    }
+
+    private void append(long transactionId, long place, String key, byte[] value) {
+        MessageRef message = StoredRecord.encode(
+                key, value, Math.max(0, place), shard.clock().currentTimeMillis());
+        shard.journal()
+                .appendAccepted(new MessageStored()
+                        .set(queueId(), transactionId, place, false, Destination.STORED_RECORD_QUEUE, message));
     }
 
     private void replace(String key, long offset) {
@@ -135,7 +162,7 @@ final class RecordQueue {
         rewrittenUpTo = oldest + 1;
     }
 
-    private void settleSuperseded() {
+    void settleSuperseded() {
         if (superseded.isEmpty()) return;
         settle(superseded);
         superseded.clear();

@@ -62,6 +62,7 @@ public final class Admission {
     private final HalfMessages halves;
     private final LimitWithReserve delayed;
     private final PersistenceRule persistence;
+    private final RetainingSends retaining;
     private final LastValuePriority valuePriority;
     private final DeduplicationId ids = new DeduplicationId();
     private final int maxMessageBytes;
@@ -79,9 +80,15 @@ public final class Admission {
      * @param maxEntryBytes   largest entry of a log with segments of this size
      */
     public Admission(
-            Foundation shard, DestinationPolicy policy, int maxDelayed, int maxMessageBytes, int maxEntryBytes) {
+            Foundation shard,
+            DestinationPolicy policy,
+            RetainingSends retaining,
+            int maxDelayed,
+            int maxMessageBytes,
+            int maxEntryBytes) {
         this.shard = shard;
         this.policy = policy;
+        this.retaining = retaining;
         this.settings = shard.state().settings();
         this.log = shard.log();
         this.schedule = shard.state().schedule();
@@ -99,6 +106,7 @@ public final class Admission {
     /** The destination that a message goes to; null when the message was refused. */
     public Destination admit(
             SessionDestinations destinations, Client client, long sendSequence, int destination, MessageRef message) {
+        retaining.beginRequest();
         if (destination == SessionRoutes.STALE) {
             destinations.routes().refuseStale(sendSequence);
             return null;
@@ -123,6 +131,7 @@ public final class Admission {
             Messages messages,
             BiFunction<Answer.Refused, Integer, Answer.Refused> atIndex,
             Function<Destination, Answer.Refused> furtherRule) {
+        retaining.beginRequest();
         Answer.Refused[] first = new Answer.Refused[1];
         int[] index = {0};
         messages.forEach((number, message) -> {
@@ -150,7 +159,8 @@ public final class Admission {
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, shard.heap().refusal());
         Answer.Refused refused = admitNew(destination, message, message.deliveryTimeMillis() > 0);
         if (refused == null && ids.isRelayed(message)) refused = checkMaySendToOrigin(destinations, message);
-        return refused != null ? refused : destinations.admit(destination, message);
+        if (refused == null) refused = destinations.admit(destination, message);
+        return refused != null ? refused : retaining.admit(destination, message, message.deliveryTimeMillis() > 0);
     }
 
     /** A redrive would otherwise take a sender's message to a destination that is closed to that sender. */
@@ -288,6 +298,10 @@ public final class Admission {
         if (hasRoom()) return true;
         long missingBytes = log.reservedBytes() - log.usableBytes();
         return sender.usesCredit() && missingBytes > 0 && missingBytes <= log.reservedBytes() / 4;
+    }
+
+    public RetainingSends retaining() {
+        return retaining;
     }
 
     /** Largest encoded message that is taken, whole or in parts. */

@@ -116,12 +116,31 @@ public final class Deduplicator {
     int dropDuplicates(long transactionId) {
         List<StagedId> staged = shard.state().openTransactions().idsOf(transactionId);
         if (staged.isEmpty()) return 0;
-        List<Long> duplicates = List.copyOf(judge(staged).duplicates);
+        Set<Long> messages = judge(staged).duplicates;
+        List<Long> duplicates = withRecords(transactionId, messages);
         for (int from = 0; from < duplicates.size(); from += DROPPED_PER_ENTRY) {
             List<Long> some = duplicates.subList(from, Math.min(duplicates.size(), from + DROPPED_PER_ENTRY));
             shard.journal().appendAccepted(new DeduplicationEntry.DuplicatesDropped(transactionId, some));
         }
-        return duplicates.size();
+        return messages.size();
+    }
+
+    /** A duplicate must not replace a newer retained value, so the record that follows it is dropped too. */
+    private List<Long> withRecords(long transactionId, Set<Long> duplicates) {
+        Destination records = shard.state().recordQueue();
+        if (records == null || duplicates.isEmpty()) return List.copyOf(duplicates);
+        List<Long> dropped = new ArrayList<>();
+        long[] previous = {-1};
+        shard.state()
+                .openTransactions()
+                .forEach(transactionId, (destinationId, physicalOffset, entryBytes, isDelayed) -> {
+                    if (duplicates.contains(physicalOffset)) dropped.add(physicalOffset);
+                    // first, so that it is never left without its message
+                    else if (destinationId == records.id() && duplicates.contains(previous[0]))
+                        dropped.add(dropped.size() - 1, physicalOffset);
+                    previous[0] = physicalOffset;
+                });
+        return dropped;
     }
 
     /** Judges a whole half right before it is committed. */

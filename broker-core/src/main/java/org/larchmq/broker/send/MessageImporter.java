@@ -227,6 +227,10 @@ public final class MessageImporter {
             holders.publish(target, message, content);
             return true;
         }
+        sends.admission.retaining().beginRequest();
+        // a copy is old, and an export has the retained values themselves
+        if (message.isNew()) refused = sends.admission.retaining().admit(target, content, isScheduled);
+        if (refused != null) throw new ProtocolException(refused.code(), refused.why());
         if (isScheduled) makeIdUnique(content);
         Fingerprint id = message.isNew() ? sends.writer.idOf(target, content) : null;
         return sends.writer.store(client, target, content, id, isScheduled);

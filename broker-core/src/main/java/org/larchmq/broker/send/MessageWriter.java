@@ -22,10 +22,17 @@ public final class MessageWriter {
     private final Journal journal;
     private final Dispatcher dispatcher;
     private final Deduplicator deduplicator;
+    private final RetainingSends retaining;
     /** Used again for every message: what it says is needed until it is appended. */
     private final MessageStored stored = new MessageStored();
 
-    public MessageWriter(ShardState state, Journal journal, Dispatcher dispatcher, Deduplicator deduplicator) {
+    public MessageWriter(
+            ShardState state,
+            Journal journal,
+            Dispatcher dispatcher,
+            Deduplicator deduplicator,
+            RetainingSends retaining) {
+        this.retaining = retaining;
         this.state = state;
         this.journal = journal;
         this.dispatcher = dispatcher;
@@ -56,6 +63,7 @@ public final class MessageWriter {
             logSequenceOnly(client, message);
             return false;
         }
+        retaining.write(destination.id(), message);
         if (isDelayed) storeDelayed(client, destination, message, id);
         else storeAtEnd(client, destination, message, id);
         return true;
@@ -72,6 +80,11 @@ public final class MessageWriter {
     /** Excludes the duplicates of a transaction or branch. Call it right before appending the commit entry. Returns their number. */
     public int dropDuplicates(long transactionId) {
         return deduplicator.dropDuplicates(transactionId);
+    }
+
+    /** Call it right after appending the commit entry of a transaction or branch. */
+    public void committed() {
+        retaining.committed();
     }
 
     /** If a crash lost a message but kept its id, the resend would be dropped. */
@@ -158,6 +171,7 @@ public final class MessageWriter {
                         message)
                 .withFingerprint(id);
         append(stored.withFanOut(state.patterns().deferredFanOut(target)));
+        retaining.stage(transactionId, destination, message);
     }
 
     /** A subscription that asks who published may be made before the message becomes visible. */

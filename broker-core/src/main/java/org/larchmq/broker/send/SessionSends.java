@@ -62,8 +62,11 @@ public final class SessionSends {
         client.countSent();
         Fingerprint id = writer.idOf(destination, message);
         boolean delayed = writer.isDelayed(message);
-        boolean mustBeLogged =
-                id != null || delayed || message.isLarge() || !message.isPersistent() && destination.logsAllMessages();
+        boolean mustBeLogged = id != null
+                || delayed
+                || admission.retaining().hasAdmitted()
+                || message.isLarge()
+                || !message.isPersistent() && destination.logsAllMessages();
         // A duplicate also waits for the commit: its original may not be durable yet.
         boolean survives = id != null || message.isPersistent() && (mustBeLogged || state.isLogged(destination));
         if (!mustBeLogged && !survives && isKeptInMemory(destination, message)) {
@@ -177,6 +180,7 @@ public final class SessionSends {
         Destination destination = state.destination(number);
         return destination != null
                 && !(message.isPersistent() && state.isLogged(destination))
+                && !(message.isPersistent() && admission.retaining().isRequested(destination, message))
                 && writer.idOf(destination, message) == null;
     }
 

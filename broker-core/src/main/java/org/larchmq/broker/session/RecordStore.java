@@ -17,7 +17,7 @@ public interface RecordStore {
     /** Is told of the records that its owner has not written itself. It must not change the store within a call. */
     interface Listener {
         /**
-         * A record was loaded, or has been imported under an unused key. If this throws, the record is reported as unreadable.
+         * A record was loaded, imported under an unused key, or sent by a producer. If this throws, the record is reported as unreadable.
          * It stays in the log until it is replaced or deleted.
          */
         void found(String key, byte[] value);
@@ -28,6 +28,9 @@ public interface RecordStore {
 
     /** Registers the owner of the keys that start with a prefix. Call it before {@link #load}. */
     void watch(String prefix, Listener listener);
+
+    /** Lets producers write records, from now on through this retainer. */
+    void retainWith(Retainer retainer);
 
     /** Passes all records to their listeners, in key order and in short steps. The methods below may be used once it is done. */
     void load(Runnable done);

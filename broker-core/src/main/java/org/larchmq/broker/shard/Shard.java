@@ -62,6 +62,7 @@ import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.send.Deduplicator;
 import org.larchmq.broker.send.MessageWriter;
+import org.larchmq.broker.send.RetainingSends;
 import org.larchmq.broker.send.Sends;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
@@ -223,9 +224,11 @@ public final class Shard {
         this.forwardedExpiry = new ForwardedExpiry(core, destinationPolicy, dispatcher);
         new RedeliveryTimer(core, dispatcher);
 
+        var records = new QueueRecordStore(core, Runtime.getRuntime().maxMemory());
         Admission admission = new Admission(
                 core,
                 destinationPolicy,
+                new RetainingSends(core, records),
                 settings.schedule().max(),
                 settings.limits().maxMessageBytes(),
                 store.logSettings().maxEntryBytes());
@@ -288,7 +291,7 @@ public final class Shard {
         this.cleanStop = new CleanStop(state, store.journal(), log, rooms.branches());
         this.budgets = new Budgets(settings, rooms, sessions, dispatcher);
         LargeBodies bodies = new LargeBodies(log, state.logPins());
-        var records = new QueueRecordStore(core, Runtime.getRuntime().maxMemory());
+
         this.door = new Door(rooms, sessions, bodies, records, admission.maxMessageBytes());
         long memoryBytes = settings.limits().memoryBudgetBytes();
         sharding.registry().restoreWith(rooms.subscriptions().inventory());
@@ -336,7 +339,8 @@ public final class Shard {
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions, FailedMessages failures, Disk disk) {
         Deduplicator deduplicator =
                 new Deduplicator(core, destinationPolicy, dispatcher.tracer(), bounds.deduplicationMaxIds());
-        MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher, deduplicator);
+        MessageWriter writer =
+                new MessageWriter(state, core.journal(), dispatcher, deduplicator, admission.retaining());
         Redeliveries redeliveries = dispatcher.redeliveries();
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, owed);

@@ -281,6 +281,7 @@ public final class Branches {
         if (!branch.staged.isEmpty()) room.writer.dropDuplicates(branch.staged.logId(room.numbers));
         if (!branch.staged.isEmpty() || !branch.holdings.isEmpty())
             branch.holdings.commit(branch.staged.logId(room.numbers));
+        room.writer.committed();
         open.forget(branch);
         doneWhenCommitted(client, requestId);
     }

@@ -56,6 +56,7 @@ final class PreparedDecisions {
         List<FirstOffset> places = state.placesOf(branch.transactionId());
         AckList acknowledged = branch.acknowledged().copy(); // a heuristic decision empties the branch's own
         journal.appendAccepted(new BranchCommitted(branch.transactionId(), isHeuristic, places));
+        room.writer.committed();
         shares.release(branch.id());
         returns.settled(acknowledged);
         BranchHoldings held = soft.remove(branch.id());

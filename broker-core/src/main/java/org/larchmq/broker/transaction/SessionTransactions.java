@@ -283,6 +283,7 @@ public final class SessionTransactions {
             if (e.error().isPassing()) room.owed.add(() -> journal.append(new TransactionRolledBack(logId)));
             throw e;
         }
+        room.writer.committed();
         long[] lastLane = {-1}; // one reservation covers all that the commit has put there
         messages.forEach((number, message) -> {
             long lane = laneOf(number, message);

@@ -4,16 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.RecordStore;
+import org.larchmq.broker.session.Retainer;
 import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.RetainRequest;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
@@ -55,8 +61,12 @@ class RecordStoreSimulationTest {
         private SimulatedDisk disk;
         private SimulatedBroker broker;
         private RecordStore store;
+        private SimulatedClient producer;
+        private int topic;
+        private long sequence;
         private int confirmed;
         private int refusals;
+        private int sends;
 
         Run(long seed) {
             random = new Random(seed);
@@ -78,6 +88,7 @@ class RecordStoreSimulationTest {
                 crash();
                 start();
             }
+            assertThat(sends).isPositive();
             assertThat(broker.shard.log().startOffset()).isGreaterThan(SEGMENT_BYTES);
             for (String key : current().keySet()) change(key, null);
             assertThat(broker.shard.state().recordQueue().unsettledMessages()).isZero();
@@ -86,7 +97,8 @@ class RecordStoreSimulationTest {
         private void step() {
             String key = "k/" + random.nextInt(1 + random.nextInt(40));
             int choice = random.nextInt(400);
-            if (choice < 200) change(key, random.nextLong() + "x".repeat(random.nextInt(1500)));
+            if (choice < 10) send(key);
+            else if (choice < 200) change(key, random.nextLong() + "x".repeat(random.nextInt(1500)));
             else if (choice < 280) change(key, null);
             else if (choice < 370) broker.runOne();
             else if (choice < 393) broker.advance(random.nextInt(600));
@@ -117,6 +129,35 @@ class RecordStoreSimulationTest {
             store.whenDurable(() -> assertThat(++confirmed).isEqualTo(number));
         }
 
+        /** A producer writes the record, alone or in a transaction, or stages one that it never commits. */
+        private void send(String key) {
+            if (!broker.shard.log().acceptsMessages() || producer.isGone()) return;
+            broker.run();
+            String value = "sent " + ++sequence;
+            store.retainWith((name, message) -> new Retainer.Value(key, value.getBytes(UTF_8), () -> {}));
+            byte[] message = SimulatedClient.with(
+                    RetainRequest.PROPERTY, true, SimulatedClient.message(7, sequence, new byte[1], true, 4, 0));
+            int mode = random.nextInt(3);
+            if (mode == 0) {
+                producer.send(sequence, topic, message, code -> {});
+                return;
+            }
+            Map<String, String> next = new TreeMap<>(current());
+            next.put(key, value);
+            int number = history.size();
+            history.add(next);
+            Consumer<ErrorCode> answered = code -> {
+                if (code == ErrorCode.OK) confirmed = Math.max(confirmed, number);
+            };
+            if (mode == 1) producer.send(topic, message, answered);
+            else producer.commit(sequence, List.of(topic), List.of(message), reply -> answered.accept(reply.code()));
+            broker.run();
+            if (confirmed == number) sends++;
+            else if (!broker.shard.isDown() && !Arrays.equals(store.get(key), value.getBytes(UTF_8)))
+                history.remove(number);
+            else store.whenDurable(() -> confirmed = number);
+        }
+
         private void crash() {
             disk = disk.hasLostPower() || random.nextBoolean() ? disk.afterPowerLoss() : disk.afterProcessDeath();
             disk.capacity(Long.MAX_VALUE / 200);
@@ -135,7 +176,10 @@ class RecordStoreSimulationTest {
             broker.run();
             assertThat(history.lastIndexOf(loaded)).isGreaterThanOrEqualTo(confirmed);
             history.clear();
-            history.add(loaded);
+            history.add(new TreeMap<>(loaded));
+            producer = broker.connect();
+            producer.open(DestinationKind.TOPIC, "state", reply -> topic = (int) reply.value());
+            broker.run();
             confirmed = 0;
         }
 

@@ -17,6 +17,7 @@ import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.records.RecordTransfer.ImportedRecords;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.RecordStore;
+import org.larchmq.broker.session.Retainer;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.CapturedLog;
@@ -27,6 +28,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.RetainRequest;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
@@ -320,5 +322,25 @@ class RecordStoreTest {
 
     private Destination queue() {
         return broker.shard.state().recordQueue();
+    }
+
+    @Test
+    void aSendThatAsksToBeRetainedNeedsARetainerAndCompletesTheLoad() {
+        store.put("a", ONE);
+        restart();
+        SimulatedClient sender = broker.connect();
+        int topic = (int) broker.answer(then -> sender.open(DestinationKind.TOPIC, "state", then))
+                .value();
+        byte[] plain = SimulatedClient.message(7, 0, ONE, true, 4, 0);
+        byte[] retained = SimulatedClient.with(RetainRequest.PROPERTY, true, plain);
+        byte[] classic = SimulatedClient.with(RetainRequest.CLASSIC_PROPERTY, true, plain);
+        assertThat(broker.receipt(then -> sender.send(topic, retained, then))).isEqualTo(ErrorCode.UNSUPPORTED);
+        assertThat(broker.receipt(then -> sender.send(topic, classic, then))).isEqualTo(ErrorCode.OK);
+
+        found.clear();
+        store.retainWith((name, message) -> new Retainer.Value("b", found.get("a"), () -> {}));
+        store.load(() -> {});
+        assertThat(broker.receipt(then -> sender.send(topic, classic, then))).isEqualTo(ErrorCode.OK);
+        assertThat(found).containsOnlyKeys("a", "b");
     }
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.edge.ProtocolDetector;
 
@@ -48,6 +49,9 @@ public interface ClientProtocol {
     default boolean isServedByMain() {
         return false;
     }
+
+    /** This broker has begun to lead its shard, which need not be main. It precedes any {@link Leadership}. On the shard's loop. */
+    default void shardStarted(BrokerDoor door) {}
 
     /** This broker leads main or is standalone, and all shards have feature level 3. On the shard's loop. */
     default void leadershipStarted(Leadership leadership) {}

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.protocol.edge.Reception;
@@ -30,6 +31,7 @@ final class MainService implements Endpoint.Observer {
     private final Set<EdgeConnection> connections = new LinkedHashSet<>();
 
     private @Nullable Leadership leadership;
+    private @Nullable BrokerDoor ownShard;
     private boolean isRestarting;
     private boolean isStopped;
 
@@ -76,6 +78,7 @@ final class MainService implements Endpoint.Observer {
         if (isStopped) return;
         Serving next = current();
         endIfOutdated(next);
+        followOwnShard();
         if (next instanceof Serving.Here here && leadership == null) {
             var started = new Leadership(protocol.name(), endpoint, here.door(), relay, this::restart);
             leadership = started;
@@ -84,6 +87,12 @@ final class MainService implements Endpoint.Observer {
         }
         if (!next.equals(reception.serving())) reception.serve(next);
         reception.refuseLate(System.nanoTime());
+    }
+
+    private void followOwnShard() {
+        BrokerDoor door = endpoint.reception().serving() instanceof Serving.Here here ? here.door() : null;
+        if (door != null && !door.equals(ownShard)) protocol.shardStarted(door);
+        ownShard = door;
     }
 
     private Serving current() {

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.MqttTerms;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.connection.ClientProtocol;
@@ -84,6 +85,11 @@ public final class MqttProtocol implements ClientProtocol {
     @Override
     public boolean isServedByMain() {
         return true;
+    }
+
+    @Override
+    public void shardStarted(BrokerDoor door) {
+        ProducerRetainer.refuseAll(door);
     }
 
     @Override

@@ -35,6 +35,7 @@ final class MqttService {
                 new RedundantCopies(),
                 new Incidents(),
                 settings.policy());
+        store.retainWith(new ProducerRetainer(services, settings.maxPacketBytes()));
         this.sessions = new Sessions(services, settings.maxSessions(), settings.willGraceMillis());
     }
 
@@ -75,5 +76,6 @@ final class MqttService {
 
     void close() {
         services.retained().close();
+        ProducerRetainer.refuseAll(services.leadership().door());
     }
 }

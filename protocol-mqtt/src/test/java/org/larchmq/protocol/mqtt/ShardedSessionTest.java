@@ -1,9 +1,11 @@
 package org.larchmq.protocol.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.protocol.mqtt.MqttFixture.message;
 import static org.larchmq.protocol.mqtt.MqttTestClient.v5;
 
+import jakarta.jms.JMSContext;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Leaders;
 import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
+import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.message.DeduplicationId;
 import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.routing.SlotTable;
@@ -283,5 +286,21 @@ class ShardedSessionTest {
 
     private static MqttTestClient connect(MqttTestClient.Connect connect) {
         return MqttTestClient.connect(cluster.leader("main").protocolPort("mqtt.port"), connect);
+    }
+
+    @Test
+    void onlyMainRetainsTheMessageOfAnotherProtocol() {
+        try (JMSContext jms = new LarchConnectionFactory("tcp://127.0.0.1:" + cluster.port("main"))
+                        .createContext(JMSContext.SESSION_TRANSACTED);
+                MqttTestClient device = resume("configured")) {
+            var retaining = jms.createProducer().setProperty("JMS_LARCH_RETAIN", true);
+            retaining.send(jms.createTopic("far.config"), "refused");
+            assertThatThrownBy(jms::commit).hasMessageContaining("place it on main");
+            retaining.send(jms.createTopic("config"), "across shards");
+            jms.createProducer().send(jms.createQueue("far.log"), "changed");
+            jms.commit();
+            device.subscribe("config", 1);
+            assertThat(device.take().text()).isEqualTo("across shards");
+        }
     }
 }

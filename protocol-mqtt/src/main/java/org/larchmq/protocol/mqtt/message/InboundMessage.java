@@ -8,6 +8,7 @@ import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.RetainRequest;
 import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.protocol.message.SharedProperties;
 import org.larchmq.protocol.message.TextProperties;
@@ -57,7 +58,7 @@ public final class InboundMessage {
         Map<String, String> values = new LinkedHashMap<>();
         for (var each : publication.properties().user()) values.put(each.name(), each.value());
         values.forEach((name, value) -> {
-            if (name.isEmpty() || TextProperties.isCopied(name, values)) return;
+            if (name.isEmpty() || RetainRequest.isProperty(name) || TextProperties.isCopied(name, values)) return;
             // the retained copy would appear early, or a dropped duplicate would replace a newer one
             if (publication.retain() && ExtensionRules.appliesToOneSend(name))
                 throw ProtocolException.malformed(

@@ -10,6 +10,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.RetainRequest;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.JsonBody;
 import org.larchmq.protocol.message.MessageReader;
@@ -51,7 +52,8 @@ public final class OutboundMessage {
         boolean isStreamed = body != null && body.isStreamed();
         ByteBuffer opaque = stored.opaque(OptionalHeaders.MQTT);
         if (opaque == null) {
-            header = new Publication.Header(stored.stored().isPersistent() ? 2 : 0, false, "", PublishProperties.NONE);
+            boolean retain = RetainRequest.of(stored.stored(), new ByteReader()) != RetainRequest.NONE;
+            header = new Publication.Header(stored.stored().isPersistent() ? 2 : 0, retain, "", PublishProperties.NONE);
             conversion = at -> OutboundProperties.converted(stored, isStreamed, at);
         } else {
             var original = Publication.Header.decode(new ByteReader(opaque));

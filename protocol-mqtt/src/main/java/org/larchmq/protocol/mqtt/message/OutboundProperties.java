@@ -16,6 +16,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.RetainRequest;
 import org.larchmq.message.SenderStamp;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.Address;
@@ -55,6 +56,7 @@ final class OutboundProperties {
     /** For a message of another protocol. */
     static PublishProperties converted(MessageReader stored, boolean isStreamed, long nowMillis) {
         Map<String, @Nullable Object> properties = stored.properties();
+        properties.keySet().removeIf(RetainRequest::isProperty); // it becomes the retain flag
         String type = TextProperties.textOf(properties.remove(SharedProperties.CONTENT_TYPE));
         boolean isJson = MessageParts.hasValues(stored.bodyType());
         if (isJson) type = "application/json";

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.session.RecordStore;
+import org.larchmq.broker.session.Retainer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.mqtt.message.TopicFilter;
@@ -56,12 +57,12 @@ public final class RetainedMessages {
         store.watch(PREFIX, new RecordStore.Listener() {
             @Override
             public void found(String key, byte[] value) {
-                stored(RetainedMessage.decode(key.substring(PREFIX.length()), value));
+                stored(RetainedMessage.decode(topicOf(key), value));
             }
 
             @Override
             public void checkImport(String key, byte[] value) {
-                RetainedMessage imported = RetainedMessage.decode(key.substring(PREFIX.length()), value);
+                RetainedMessage imported = RetainedMessage.decode(topicOf(key), value);
                 checkRoom(imported.topic(), imported.message().length);
             }
         });
@@ -92,6 +93,25 @@ public final class RetainedMessages {
         slot.reservedBytes = Math.max(slot.reservedBytes, message.length);
         recount(slot);
         return new Reservation(slot, new RetainedMessage(topic, message, clockMillis.getAsLong(), expirationMillis));
+    }
+
+    /** Like {@link #reserve}, for a record that the broker writes together with a producer's message. */
+    public Retainer.Value prepare(String topic, byte[] message, long expirationMillis) {
+        Reservation reservation = reserve(topic, message, expirationMillis);
+        Slot slot = reservation.slot; // an open transaction must not keep the message in memory
+        return new Retainer.Value(PREFIX + topic, reservation.message.encode(), () -> release(slot));
+    }
+
+    /** A transaction can only add records, so this deletes a message by replacing it with one that has long expired. */
+    public Retainer.Value prepareDeletion(String topic) {
+        store.checkPut(PREFIX + topic, RetainedMessage.HEADER_BYTES);
+        deleteExpired();
+        return new Retainer.Value(
+                PREFIX + topic, new RetainedMessage(topic, new byte[0], clockMillis.getAsLong(), 1).encode(), () -> {});
+    }
+
+    public static String topicOf(String key) {
+        return key.substring(PREFIX.length());
     }
 
     /** Deletes a topic's message, and returns whether it had one. Throws like {@link RecordStore#delete}. */
@@ -159,6 +179,11 @@ public final class RetainedMessages {
         scheduleSweep(SWEEP_MILLIS);
     }
 
+    private void release(Slot slot) {
+        if (--slot.reservations == 0) slot.reservedBytes = 0;
+        recount(slot);
+    }
+
     private void recount(Slot slot) {
         int counted = Math.max(slot.storedBytes, slot.reservedBytes);
         bytes += counted - slot.countedBytes;
@@ -222,8 +247,7 @@ public final class RetainedMessages {
         public void cancel() {
             if (!isOpen) return;
             isOpen = false;
-            if (--slot.reservations == 0) slot.reservedBytes = 0;
-            recount(slot);
+            release(slot);
         }
     }
 

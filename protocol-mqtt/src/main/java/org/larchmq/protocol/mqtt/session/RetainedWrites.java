@@ -65,6 +65,12 @@ public final class RetainedWrites {
         return millis == 0 ? message : message.expiringAfter(Math.min(Packet.NEVER, 1 + (millis - 1) / 1000));
     }
 
+    /** Another protocol has set a topic's value, which the publications in progress must not undo. */
+    public void supersede(String topic) {
+        ArrayDeque<Write> writes = byTopic.get(topic);
+        if (writes != null) writes.forEach(write -> write.isSuperseded = true);
+    }
+
     /** The number of the latest write. */
     public long lastNumber() {
         return lastNumber;

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.session.RecordStore;
+import org.larchmq.broker.session.Retainer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.mqtt.message.TopicFilter;
@@ -182,6 +183,11 @@ class RetainedMessagesTest {
         @Override
         public void watch(String prefix, Listener owner) {
             listener = owner;
+        }
+
+        @Override
+        public void retainWith(Retainer retainer) {
+            throw new UnsupportedOperationException();
         }
 
         @Override
