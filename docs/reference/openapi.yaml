@@ -3448,6 +3448,10 @@ paths:
                   description: 'A part of the body: up to 192 KiB, and at least 16 KiB unless it is the last.'
                   type: string
                   maxLength: 262144
+                trustClientIds:
+                  description: Accept messages for the subscriptions of MQTT sessions, whose client ids must still belong to the same
+                    users.
+                  type: boolean
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean

@@ -85,7 +85,9 @@ final class ShardedSends {
     static Map<String, Object> importBatch(ShardCall shards) {
         String text = shards.call().get(TransferOperations.LINES);
         if (!shards.call().get(TransferOperations.UPLOAD).isEmpty()) return shards.ask(Routes.MAIN, Map.of());
-        List<String> owners = TransferOperations.parse(text, false).stream()
+        List<ImportedMessage> messages = TransferOperations.parse(text, false);
+        TransferOperations.checkSessionsAreTrusted(shards.call(), messages);
+        List<String> owners = messages.stream()
                 .map(message -> owner(shards.routes(), message))
                 .toList();
         if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());

@@ -164,7 +164,7 @@ final class ImportCheck extends ImportPass {
                 Map<String, Object> probe = new HashMap<>(fields);
                 probe.keySet().removeAll(LineParser.SUBSCRIPTION_FIELDS);
                 probe.put("subscriptions", List.of(toJson(named)));
-                Object rejection = client.call(OPERATION, Map.of("lines", Json.text(probe), "dryRun", true))
+                Object rejection = callImport(client, Map.of("lines", Json.text(probe), "dryRun", true))
                         .get("rejection");
                 isAcceptedByRecipient.put(recipient, "".equals(rejection));
                 if (!"".equals(rejection)) rejections.add(String.valueOf(rejection));
@@ -198,6 +198,6 @@ final class ImportCheck extends ImportPass {
     Map<String, Object> send(List<Pending> lines, Map<String, Object> arguments) throws IOException {
         if (hasStoppedAsking()) return Json.of("imported", (long) lines.size(), "rejection", "");
         arguments.put("dryRun", true);
-        return client.call(OPERATION, arguments);
+        return callImport(client, arguments);
     }
 }

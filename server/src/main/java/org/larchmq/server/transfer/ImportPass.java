@@ -5,17 +5,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.message.Names;
 import org.larchmq.message.Trail;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.operation.TransferOperations;
+import org.larchmq.server.process.AdminClient;
 
 /** What checking and storing a file have in common: both send every message to the broker in batches, and count the answers. */
 @NullMarked
@@ -125,6 +130,25 @@ abstract class ImportPass implements FileEntries.Handler {
             accepted.clear();
             if (isRejected && !batch.isEmpty())
                 invalid(batch.remove(0).number(), String.valueOf(result.get("rejection")));
+        }
+    }
+
+    /** Vouches for the MQTT sessions that the lines name, because {@link MqttOwnerCheck} compares their users for the whole file. */
+    static Map<String, Object> callImport(AdminClient client, Map<String, Object> arguments) throws IOException {
+        Map<String, Object> all = new HashMap<>(arguments);
+        if (String.valueOf(arguments.get("lines")).contains(Names.MQTT_SUBSCRIPTION_PREFIX) && knowsTrust(client))
+            all.put(TransferOperations.TRUST_CLIENT_IDS.name(), true);
+        return client.call(OPERATION, all);
+    }
+
+    /** Release 0.4 refuses the parameter. */
+    private static boolean knowsTrust(AdminClient client) throws IOException {
+        try {
+            client.call(OPERATION, Map.of(TransferOperations.TRUST_CLIENT_IDS.name(), true, "dryRun", true));
+            return true;
+        } catch (AdminException e) {
+            if (e.error() != AdminError.BAD_REQUEST) throw e;
+            return false;
         }
     }
 

@@ -103,7 +103,7 @@ final class ImportRun extends ImportPass {
     private Map<String, Object> call(Map<String, Object> arguments, long line, String inDoubt) throws IOException {
         stopIfRequested(line);
         try {
-            return client.call(OPERATION, arguments);
+            return callImport(client, arguments);
         } catch (IOException | AdminException e) {
             throw new IOException(e.getMessage() + ". " + inDoubt + resumeAt(line), e);
         }

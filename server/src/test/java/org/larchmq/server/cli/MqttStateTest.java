@@ -2,6 +2,7 @@ package org.larchmq.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
@@ -294,6 +295,9 @@ class MqttStateTest {
                     .contains("nothing was imported");
             for (String file : List.of(plain, single))
                 assertThat(target.larchmq("import", file).err()).contains("'bob'", "--trust-client-ids");
+            String lines = Files.readString(Path.of(single));
+            assertThatThrownBy(() -> target.call("message import", "lines", lines))
+                    .hasMessageContaining("another user's");
             assertThat(target.call("mqtt session delete", "client", "panel")).containsEntry("count", 0L);
             ok(target, "import", complete);
             ok(target, "import", plain, "--trust-client-ids");
