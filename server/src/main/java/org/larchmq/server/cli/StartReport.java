@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.BrokerSettings.Flush;
@@ -98,7 +99,9 @@ final class StartReport {
                     "{} users in {}; anonymous access is enabled (security.anonymous=true)",
                     users,
                     usersFile.toAbsolutePath().normalize());
-        } else if (users > 0 || ExternalLogins.of(settings.authenticator()).isConfigured() && rules.hasBindings()) {
+        } else if (users > 0
+                || rules.hasBindings(Identity.Source.CA)
+                || ExternalLogins.of(settings.authenticator()).isConfigured() && rules.hasBindings()) {
             LOG.info(
                     "{} users in {}; authentication is required (security.anonymous=false)",
                     users,
@@ -106,7 +109,7 @@ final class StartReport {
         } else {
             LOG.warn(
                     "LMQ403 No client can authenticate: security.anonymous is false, and there are no users in"
-                            + " {}. Remedy: larchmq user add NAME --data DIR, or with LDAP or OIDC"
+                            + " {}. Remedy: larchmq user add NAME --data DIR, or with LDAP, OIDC or a CA"
                             + " larchmq role bind (no restart needed)",
                     usersFile.toAbsolutePath().normalize());
         }
