@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.Wildcards;
 
 /** The syntax of placement rules: a destination name, a prefix such as {@code orders.>}, or {@code >} for all names. */
@@ -29,6 +30,16 @@ public final class RulePatterns {
                 + (isWellFormed(name)
                         ? "write '" + name + "'"
                         : "write a name, a prefix such as 'orders.>', or '>' for all names"));
+    }
+
+    /** Returns the pattern of a new rule. Throws {@link IllegalArgumentException} for an MQTT filter, which would cover no topic. */
+    public static String refuseFilter(String pattern) {
+        SpellingHints.patternOf(pattern).ifPresent(meant -> {
+            throw new IllegalArgumentException("'" + pattern
+                    + "' is spelled like an MQTT filter, and a placement rule takes a name or a prefix; write '"
+                    + meant.replaceFirst("(?s)(^|\\.)[*#>](\\..*)?$", "$1>") + "'");
+        });
+        return pattern;
     }
 
     private static boolean isWellFormed(String pattern) {

@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SpellingHints;
 
 /**
  * The destinations that a permission is granted on. In a name of words between dots, {@code *} stands for one word, {@code #}
@@ -73,6 +74,7 @@ public final class NamePattern {
     }
 
     private IllegalArgumentException wrong(String why) {
+        SpellingHints.refuseFilter(text);
         return new IllegalArgumentException("the pattern '" + text + "' " + why);
     }
 

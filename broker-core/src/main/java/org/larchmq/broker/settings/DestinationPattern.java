@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SpellingHints;
 
 /**
  * Names destinations: {@code queue://orders.new}, or with wildcards in place of words between dots: {@code *} stands for one
@@ -30,6 +31,11 @@ public final class DestinationPattern implements Comparable<DestinationPattern> 
     /** @throws IllegalArgumentException a sentence that says what is wrong with the pattern */
     public static DestinationPattern parse(String text) {
         if (!text.startsWith(QUEUE) && !text.startsWith(TOPIC)) {
+            if (!text.contains(":"))
+                SpellingHints.hintFor(text).ifPresent(hint -> {
+                    throw new IllegalArgumentException(
+                            "a destination pattern begins with queue:// or topic://, and " + hint);
+                });
             String kind = EditDistance.of(text.split(":", 2)[0], "topic") <= 2 ? TOPIC : QUEUE;
             String rest = text.substring(text.indexOf(':') + 1).replaceFirst("^/+", "");
             throw new IllegalArgumentException(
@@ -44,11 +50,13 @@ public final class DestinationPattern implements Comparable<DestinationPattern> 
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             if (word.contains(ALL_WORDS) && (word.length() > 1 || i < words.size() - 1)) {
+                SpellingHints.refuseFilter(text);
                 throw new IllegalArgumentException(
                         "'" + text + "' has '>' in the wrong place; it must be the whole last word: '"
                                 + text.substring(0, text.indexOf('>')).replaceFirst("\\.?$", ".>") + "'");
             }
             if (word.contains(ONE_WORD) && word.length() > 1) {
+                SpellingHints.refuseFilter(text);
                 throw new IllegalArgumentException(
                         "'" + text + "' has '*' within a word; it must be a whole word between dots: '"
                                 + text.replace(word, ONE_WORD) + "'");

@@ -1,11 +1,13 @@
 package org.larchmq.protocol.message;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.NameSyntax;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.Trail;
 
 /** Recognizes names that have a special meaning in other brokers. A destination with such a name would silently do something else. */
@@ -31,8 +33,6 @@ public final class ForeignAddresses {
                 new Syntax(Pattern.compile("(?i)/\\$deadletterqueue$"), DEAD_LETTERS),
                 new Syntax("^/(queues?|topic|exchanges?|amq/queue)/", "is another broker's path", prefixes),
                 new Syntax("^amq\\.(topic|direct|fanout|match|headers)(/|$)", "is an exchange", prefixes),
-                new Syntax(
-                        "/[#+*>](/|$)", "has a wildcard between slashes", "separate words with dots, as in prices.*"),
                 new Syntax("^/temp-queue/", "is another broker's temporary name", temporary),
                 new Syntax("(^|/)\\$management$|^(\\$cbs|/management)$", "is a management node", "use the HTTP API"));
     }
@@ -50,6 +50,10 @@ public final class ForeignAddresses {
      */
     public @Nullable String problemOf(String name, boolean maySubscribe, NameSyntax names) {
         for (Syntax syntax : syntaxes) if (syntax.pattern.matcher(name).find()) return syntax.problem;
+        Optional<String> meant = name.contains("/") ? SpellingHints.patternOf(name) : Optional.empty();
+        if (meant.isPresent())
+            return "has a wildcard between slashes; separate words with dots, as in '"
+                    + Trail.cut(meant.get(), MAX_QUOTED_CHARS) + "'";
         if (names == NameSyntax.ACTIVEMQ) return ActiveMqName.problemOf(name, maySubscribe);
         if (name.equalsIgnoreCase(ActiveMqName.DEAD_LETTER_QUEUE)) return DEAD_LETTERS;
         return ActiveMqName.certainProblemOf(name, maySubscribe); // the broker logs the others

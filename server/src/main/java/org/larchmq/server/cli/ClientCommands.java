@@ -27,6 +27,7 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.NameSyntax;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.TextFiles;
 import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.monitor.Address;
@@ -99,6 +100,8 @@ final class ClientCommands {
         @Override
         public final Integer call() throws IOException, NamingException, JMSException {
             Address address = Address.parse(destination);
+            SpellingHints.hintFor(destination)
+                    .ifPresent(hint -> spec.commandLine().getErr().println("larchmq: warning: " + hint));
             try (JMSContext context = connect()) {
                 return run(
                         context,

@@ -10,6 +10,7 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.Ruling;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.server.operation.NameTranslation;
 import org.larchmq.server.security.PermissionQuery;
 import picocli.CommandLine.Command;
@@ -72,6 +73,7 @@ final class PermissionCommand extends GroupCommand {
     static final class Give extends OnRule {
         @Override
         void run(RuleEditor editor) throws IOException {
+            SpellingHints.refuseFilter(grant().pattern().toString());
             editor.grant(role, grant());
             say("Granted " + grant() + " to role '" + role + "'" + warning());
             noteOpenLoopback(editor.rules());

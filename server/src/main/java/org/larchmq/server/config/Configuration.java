@@ -35,6 +35,7 @@ import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
 import org.larchmq.message.NameSyntax;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 import org.larchmq.protocol.connection.ProtocolPort;
@@ -487,6 +488,7 @@ public final class Configuration {
                 throw new ConfigException(rule.origin() + ": " + e.getMessage());
             }
             rules.add(rule);
+            SpellingHints.hintFor(rule.pattern()).ifPresent(hint -> warnings.add(rule.origin() + ": " + hint));
         }
     }
 

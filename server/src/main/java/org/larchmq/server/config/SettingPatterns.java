@@ -1,9 +1,12 @@
 package org.larchmq.server.config;
 
+import java.util.List;
+import org.larchmq.message.SpellingHints;
+
 /** Rejects wildcards that a setting's pattern would treat as literal text, so that it would match nothing. */
 public final class SettingPatterns {
     private static final String REST = "(?s)\\.?#(\\..*)?$";
-    private static final String USER = "${user}";
+    private static final List<String> PLACEHOLDERS = List.of("${user}", "${clientid}");
 
     private SettingPatterns() {}
 
@@ -15,13 +18,15 @@ public final class SettingPatterns {
     public static String check(String pattern) {
         String meant = pattern.replaceFirst(REST, ".#").replace("://.#", "://#");
         if (!meant.equals(pattern)) {
+            SpellingHints.refuseFilter(pattern);
             throw new IllegalArgumentException(
                     "'" + pattern + "' has '#' in the wrong place; make it the whole last word: '" + meant + "'");
         }
-        if (pattern.contains(USER)) {
-            throw new IllegalArgumentException(
-                    "'" + pattern + "' has '" + USER + "', which only permissions support; for a setting, write '"
-                            + pattern.replaceAll("[^./]*\\$\\{user}[^.]*", "*") + "'");
+        for (String placeholder : PLACEHOLDERS) {
+            if (!pattern.contains(placeholder)) continue;
+            throw new IllegalArgumentException("'" + pattern + "' has '" + placeholder
+                    + "', which only permissions support; for a setting, write '"
+                    + pattern.replaceAll("[^./]*\\$\\{(user|clientid)}[^./]*", "*") + "'");
         }
         return pattern;
     }

@@ -21,6 +21,7 @@ import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.access.NamePattern;
 import org.larchmq.broker.settings.TlsSettings;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.Trail;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
@@ -190,7 +191,7 @@ final class Routes extends Handler.Abstract {
         gateway.checkMayList(caller);
         admit(caller, asked);
         return Reply.of(
-                Metrics.CONTENT_TYPE, Metrics.ofDestinations(services.node(), NamePattern.parse(pattern.toString())));
+                Metrics.CONTENT_TYPE, Metrics.ofDestinations(services.node(), destinationsOf(pattern.toString())));
     }
 
     /** Answers a request that Jetty has refused, or for which {@link #handle} has thrown. */
@@ -225,5 +226,10 @@ final class Routes extends Handler.Abstract {
         reply.headers().forEach(response.getHeaders()::put);
         response.write(true, ByteBuffer.wrap(reply.body()), callback);
         return true;
+    }
+
+    private static NamePattern destinationsOf(String pattern) {
+        SpellingHints.refuseFilter(pattern);
+        return NamePattern.parse(pattern);
     }
 }

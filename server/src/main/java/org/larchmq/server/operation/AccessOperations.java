@@ -25,6 +25,7 @@ import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.administration.Changes;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.settings.HeapLimit;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -256,6 +257,7 @@ public final class AccessOperations {
     }
 
     private static Outcome grant(Call call, boolean gives) {
+        if (gives) SpellingHints.refuseFilter(call.get(PATTERN));
         Grant grant = Grant.of(call.get(PERMISSIONS), call.get(PATTERN));
         String role = call.get(ROLE);
         return gives

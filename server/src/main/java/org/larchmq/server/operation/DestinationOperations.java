@@ -18,6 +18,7 @@ import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.Names;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.Wildcards;
 import org.larchmq.server.config.SettingPatterns;
 import org.larchmq.server.json.Json;
@@ -145,8 +146,8 @@ public final class DestinationOperations {
     private static Page<DestinationView> list(Call call) {
         String search = call.get(SEARCH);
         Kind kind = call.get(KIND).orElse(null);
-        Listings.Filter filter =
-                (isTopic, name) -> (kind == null || isTopic == (kind == Kind.TOPIC)) && name.contains(search);
+        Listings.Filter filter = (isTopic, name) ->
+                (kind == null || isTopic == (kind == Kind.TOPIC)) && SpellingHints.isFoundBy(search, isTopic, name);
         return call.list(listings -> listings.destinations(
                 ShardedTotals.restrict(call, filter), call.get(SORT), call.after(), call.limit()));
     }
@@ -228,6 +229,7 @@ public final class DestinationOperations {
     }
 
     private static Outcome set(Call call) {
+        SpellingHints.refuseFilter(String.valueOf(call.arguments().get(PATTERN.name())));
         String pattern = SettingPatterns.check(call.get(PATTERN).toString());
         String loss = call.change(changes -> changes.checkSetting(pattern, call.get(SETTING), call.get(VALUE)));
         if (!call.isDryRun()) call.change(changes -> changes.set(pattern, call.get(SETTING), call.get(VALUE)));

@@ -98,14 +98,14 @@ public final class Gateway {
             }
             Object result = operation.handler().apply(call);
             if (isAudited) audit(call, result);
-            return result;
+            return NameTranslation.withSpellingHint(call, result);
         } catch (RuntimeException e) {
             AdminException failure = AdminException.of(e);
             // only the code: the sentence may quote a selector or a property
             if (failure.error() == AdminError.FORBIDDEN)
                 call.audit(AuditEvent.Result.REFUSED, 0, failure.problem().message());
             else if (isAudited) call.audit(AuditEvent.Result.FAILED, 0, Json.word(failure.error()));
-            throw failure;
+            throw NameTranslation.withSpellingRemedy(call, failure);
         }
     }
 

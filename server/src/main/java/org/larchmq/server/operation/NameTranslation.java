@@ -3,6 +3,8 @@ package org.larchmq.server.operation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.NamePattern;
 import org.larchmq.message.ActiveMqName;
@@ -11,9 +13,11 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.NameSyntax;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.Trail;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 
 /**
  * Applies {@code destinations.names} to a call, before it is authorized or relayed. Only bare names are translated. Listings, the
@@ -23,6 +27,8 @@ import org.larchmq.server.monitor.AdminError;
 public final class NameTranslation {
     private static final List<String> SOURCES = List.of("queue", "destination");
     private static final List<String> ADDRESSES = List.of("queue", "destination", "target", "origin", "pattern");
+
+    private static final List<String> MAY_BE_TOPICS = List.of("queue", "destination", "topic", "origin");
 
     private NameTranslation() {}
 
@@ -87,6 +93,40 @@ public final class NameTranslation {
         return new Call(operation, call.caller(), call.token(), arguments, call.services());
     }
 
+    /** Adds a warning to an outcome if the call names a destination in what may be MQTT's spelling. */
+    static Object withSpellingHint(Call call, Object result) {
+        if (!(result instanceof Outcome outcome)) return result;
+        return spellingHint(namesIn(call))
+                .map(hint -> new Outcome(
+                        outcome.summary() + ". Warning: " + hint, outcome.count(), outcome.sample(), outcome.job()))
+                .orElse(outcome);
+    }
+
+    /** Gives that hint as the remedy for a destination that was not found. */
+    static AdminException withSpellingRemedy(Call call, AdminException failure) {
+        if (failure.error() != AdminError.NOT_FOUND) return failure;
+        // some commands have put the prefix before a bare name
+        return spellingHint(namesIn(call).map(name -> name.replaceFirst("^queue://", "")))
+                .map(hint -> AdminException.split(AdminError.NOT_FOUND, hint, "")
+                        .problem()
+                        .remedy())
+                .map(remedy -> AdminError.NOT_FOUND.because(
+                        failure.problem().message(),
+                        remedy + ", or " + failure.problem().remedy()))
+                .orElse(failure);
+    }
+
+    private static Stream<String> namesIn(Call call) {
+        return MAY_BE_TOPICS.stream()
+                .map(call.arguments()::get)
+                .filter(String.class::isInstance)
+                .map(String.class::cast);
+    }
+
+    private static Optional<String> spellingHint(Stream<String> names) {
+        return names.flatMap(typed -> SpellingHints.hintFor(typed).stream()).findFirst();
+    }
+
     /** Returns a sentence to append to the outcome of a call that took a name with ActiveMQ's syntax literally; else nothing. */
     static String warningFor(Address literal) {
         String problem = ActiveMqName.problemOf(literal.name(), false);
@@ -106,6 +146,7 @@ public final class NameTranslation {
     /** Like {@link #warningFor}, for the pattern of a grant. */
     public static String warningForGrant(NamePattern pattern) {
         return warningForPattern(pattern.toString())
+                + SpellingHints.warningFor(pattern.toString())
                 + (pattern.needsUserAsClientId()
                         ? ". It applies only to clients whose ID is their user's name; after a word ${user}, any ID counts"
                         : "");

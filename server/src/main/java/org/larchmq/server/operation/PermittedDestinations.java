@@ -8,6 +8,7 @@ import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.session.Views.Page;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.server.monitor.Address;
 
 /** Lists the caller's own destinations. It reveals no statistics, since those need a role or the permission {@code manage}. */
@@ -48,7 +49,7 @@ public final class PermittedDestinations {
                     Listings.Filter filter = (isTopic, name) -> {
                         Address address = new Address(isTopic, name);
                         return only.orElse(address).equals(address)
-                                && name.contains(search)
+                                && SpellingHints.isFoundBy(search, isTopic, name)
                                 && !listings.isTemporary(isTopic, name)
                                 && REVEALING.stream().anyMatch(permission -> call.may(permission, address));
                     };

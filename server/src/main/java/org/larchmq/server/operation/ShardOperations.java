@@ -20,8 +20,10 @@ import org.larchmq.broker.placement.PlacementResult;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.Routes;
+import org.larchmq.routing.RulePatterns;
 import org.larchmq.routing.SlotTable;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
@@ -136,7 +138,7 @@ public final class ShardOperations {
                                 .with(PATTERN, SHARDS, BY, FORCE, MOVE, RATE, Parameter.DRY_RUN),
                         (call, shard) -> shard.placement()
                                 .set(
-                                        call.get(PATTERN),
+                                        RulePatterns.refuseFilter(call.get(PATTERN)),
                                         call.get(SHARDS),
                                         call.get(BY).orElse(null),
                                         call.get(FORCE),
@@ -210,6 +212,7 @@ public final class ShardOperations {
                     .toList();
             String warning = call.operation().name().equals("placement set")
                     ? NameTranslation.warningForPattern(call.get(PATTERN))
+                            + SpellingHints.warningFor(call.get(PATTERN)).replace("topic://", "")
                     : "";
             return new ShardChange(result.summary() + warning, result.isDone(), result.details(), changing);
         });

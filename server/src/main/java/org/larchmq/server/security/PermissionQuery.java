@@ -9,6 +9,7 @@ import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.Ruling;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.SpellingHints;
 
 /**
  * The question of {@code permission test}.
@@ -28,10 +29,11 @@ public record PermissionQuery(
     /** @throws IllegalArgumentException for an unknown local user or a malformed group */
     public Ruling decide(AccessRules rules, boolean isLoopback) {
         Identity identity = group.map(Bindings::normalize).map(this::memberOf).orElseGet(() -> local(rules));
-        return rules.refusalOf(identity)
+        Ruling ruling = rules.refusalOf(identity)
                 .map(reason -> new Ruling(false, reason))
                 .orElseGet(() -> rules.decide(
                         new Caller(identity, "", "", isLoopback, clientId.orElse(user)), permission, kind, name));
+        return ruling.isAllowed() ? ruling : new Ruling(false, ruling.reason() + SpellingHints.warningFor(name));
     }
 
     private Identity memberOf(String binding) {

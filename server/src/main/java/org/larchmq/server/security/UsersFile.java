@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.RuleStore;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.TextFiles;
 import org.larchmq.server.json.InputLimits;
 import org.slf4j.Logger;
@@ -102,8 +103,12 @@ public final class UsersFile implements RuleStore {
         }
     }
 
-    /** Replaces old password hashes by verifiers, and warns when others can read the file. */
+    /** Replaces old password hashes by verifiers, and warns when others can read the file or a pattern looks misspelled. */
     synchronized void secure() {
+        rules.roles().stream()
+                .flatMap(role -> role.grants().stream())
+                .flatMap(grant -> SpellingHints.hintFor(grant.pattern().toString()).stream())
+                .forEach(hint -> LOG.warn("LMQ419 {}: {}", file, hint));
         if (hasOldHashes) {
             change(same -> same).whenComplete((done, failure) -> {
                 if (failure == null) LOG.info("Replaced the password hashes in {} by SCRAM verifiers", file);

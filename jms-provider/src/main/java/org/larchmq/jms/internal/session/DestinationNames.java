@@ -14,6 +14,7 @@ import org.larchmq.message.ActiveMqName;
 import org.larchmq.message.ArtemisSelectors;
 import org.larchmq.message.NameSyntax;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SpellingHints;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,7 @@ final class DestinationNames {
     ConsumerRequest resolve(ConsumerRequest asked) throws JMSException {
         checkSelector(asked.selector());
         LarchDestination named = asked.from();
+        if (named.kind().isTopic()) warnOfFilter(named.name());
         if (isLiteral(named, named.kind().isTopic())) return asked;
         ActiveMqName meant = source(named, false, asked.noLocal());
         if (!meant.isSubscription() && asked.isDurable()) {
@@ -109,8 +111,21 @@ final class DestinationNames {
         return true;
     }
 
+    /** Only warns, because an application may have a topic with exactly this name. */
+    private static void warnOfFilter(String topic) {
+        SpellingHints.patternOf(topic).ifPresent(meant -> warn(topic, "MQTT", "must be '" + meant + "' here"));
+    }
+
     private static void warn(String name, @Nullable String problem) {
+        warn(name, "ActiveMQ", problem);
+    }
+
+    private static void warn(String name, String writtenFor, @Nullable String problem) {
         if (problem != null && WARNED.size() < MAX_REMEMBERED && WARNED.add(name))
-            LOG.warn("LMQ657 The name '{}' is taken literally. If it was written for ActiveMQ, it {}", name, problem);
+            LOG.warn(
+                    "LMQ657 The name '{}' is taken literally. If it was written for {}, it {}",
+                    name,
+                    writtenFor,
+                    problem);
     }
 }
