@@ -64,7 +64,7 @@ class LarchCommandTest {
                 "config --set network.port=70000           | 2 | network.port must be from 0 to 65535",
                 "user remove bob --data no-such-directory  | 1 | there is no user 'bob'",
                 "user add $x --data no-such-directory      | 2 | are reserved for the broker",
-                "user                                      | 2 | one of add, set, remove, list is missing",
+                "user                                      | 2 | one of add, set, remove, list, block, unblock, blocked is missing",
                 "quickstart                                | 1 | runs from the distribution"
             })
     void aMistakeGetsOneSentenceAndItsExitCode(String arguments, int exitCode, String sentence) {
