@@ -14,8 +14,8 @@ RUN groupadd --gid 10001 larchmq \
     && install -d -o 10001 -g 0 -m 1777 /var/lib/larchmq
 COPY --from=distribution /opt/larchmq /opt/larchmq
 ENV PATH="/opt/larchmq/bin:$PATH"
-# A slow or emulated machine may be unable to keep a cluster's leader. Only the first failover needs the cluster's classes.
-RUN larchmq share-classes --cluster || larchmq share-classes
+# The class archives only speed up starts, so a machine that is too slow to record them still builds a working image.
+RUN larchmq share-classes --cluster || larchmq share-classes || larchmq --version
 ENV LARCHMQ_SHARED_GROUP=0
 USER 10001
 VOLUME /var/lib/larchmq

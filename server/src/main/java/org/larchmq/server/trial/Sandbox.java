@@ -23,6 +23,9 @@ final class Sandbox implements AutoCloseable {
     /** An empty configuration file: with the installation's settings, a demo broker could join a real cluster. */
     private static final String NO_SETTINGS = "defaults.yaml";
 
+    /** A cold JVM on a busy machine can exceed the default timeouts. */
+    private static final String CLIENT_TIMEOUTS = "?connectTimeout=1min";
+
     private static final boolean WINDOWS = File.separatorChar == '\\';
     private static final String READY = "LarchMQ ready on ";
 
@@ -64,6 +67,7 @@ final class Sandbox implements AutoCloseable {
     ChildProcess startBroker(Path data, List<String> options, Map<String, String> environment) {
         List<String> command = new ArrayList<>(List.of(
                 launcher(), "start", "--config", NO_SETTINGS, "--data", data.toString(), "--set", "store.flush=sync"));
+        command.addAll(List.of("--set", "network.handshakeTimeout=1min"));
         command.addAll(options);
         return child("the broker on " + data.getFileName(), command, environment);
     }
@@ -93,7 +97,8 @@ final class Sandbox implements AutoCloseable {
 
     /** Runs a sample program to its end; returns the lines that it printed. */
     List<String> sample(String program, String url, int orders) throws InterruptedException {
-        return startSample(program, url, Integer.toString(orders)).awaitSuccess(PATIENCE_SECONDS);
+        return startSample(program, url + CLIENT_TIMEOUTS, Integer.toString(orders))
+                .awaitSuccess(PATIENCE_SECONDS);
     }
 
     /** Starts a sample program. */
