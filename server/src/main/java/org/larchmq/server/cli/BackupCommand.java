@@ -3,6 +3,7 @@ package org.larchmq.server.cli;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -202,8 +203,17 @@ final class BackupCommand implements Callable<Integer> {
 
     /** Makes an empty directory with the permissions of the data directory. */
     private void createLikeSource(Path directory) throws IOException {
-        Files.createDirectories(directory.getParent());
-        Files.copy(data.directory(), directory);
+        try {
+            Files.createDirectories(directory.getParent());
+            Files.copy(data.directory(), directory);
+        } catch (FileSystemException e) {
+            throw new CommandException(
+                    ExitCodes.FAILED,
+                    "cannot create a directory in " + directory.getParent()
+                            + (e.getReason() == null ? "" : " (" + e.getReason() + ")")
+                            + ". Remedy: name a target in a directory that this user can write to",
+                    e);
+        }
     }
 
     private static void publish(Path partial, Path complete) throws IOException {

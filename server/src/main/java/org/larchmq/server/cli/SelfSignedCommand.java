@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.larchmq.server.security.PrivateFile;
 import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
 import picocli.CommandLine.Command;
@@ -39,13 +40,14 @@ final class SelfSignedCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         TlsFiles made = SelfSigned.write(directory.toAbsolutePath().normalize(), names, DAYS);
+        PrivateFile.share(made.key());
         PrintWriter out = spec.commandLine().getOut();
         out.println("Generated a certificate for " + String.join(", ", names) + ", valid for " + DAYS + " days");
         out.println("Broker:  larchmq start --data DIR --set tls.certificate=" + made.certificate() + " --set tls.key="
                 + made.key());
         out.println("Clients: tls://" + names.get(0) + "?trust=" + made.certificate());
         if ("root".equals(System.getProperty("user.name")))
-            out.println("Only root can read the key. For a broker that runs as another user: chown USER " + made.key());
+            out.println("The key belongs to root. For a broker that runs as another user: chown USER " + made.key());
         return ExitCodes.OK;
     }
 }

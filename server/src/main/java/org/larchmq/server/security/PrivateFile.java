@@ -30,6 +30,11 @@ public final class PrivateFile {
         return SHARED_GROUP != null && SHARED_GROUP == groupId;
     }
 
+    /** Extends a file that was created with mode 0600 to the shared group, if there is one. */
+    public static void share(Path file) throws IOException {
+        if (SHARED_GROUP != null) Files.setPosixFilePermissions(file, OWNER_ONLY);
+    }
+
     public static void write(Path file, String text) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         Files.createDirectories(directory);
