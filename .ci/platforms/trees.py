@@ -11,6 +11,7 @@ from typing import Callable
 from namespaces import shell
 
 ROOT = Path(__file__).resolve().parents[2]
+DISTRIBUTION = ROOT / "server/target/larchmq"
 CACHE = Path(os.environ.setdefault("LARCHMQ_PLATFORM_CACHE", str(ROOT / "target/platforms")))
 JAVA_HOME = "/opt/java/lib/jvm"
 
@@ -64,3 +65,15 @@ def java_base() -> Path:
             tar -C '{directory}/tree' -cf '{directory}/rootfs.tar' .
             rm -rf '{directory}/tree'""")
     return cached("java-base", build) / "rootfs.tar"
+
+
+def debian_server() -> Path:
+    """A Debian 12 that boots with systemd, and has sudo and its default Java."""
+    def build(tree: Path) -> None:
+        shell(f"""
+            cp -a '{debian()}' '{tree}'
+            DEBIAN_FRONTEND=noninteractive unshare --mount --pid --fork --root '{tree}' --mount-proc sh -ec '
+                apt-get update
+                apt-get install -y --no-install-recommends systemd systemd-sysv dbus sudo default-jre-headless
+                apt-get clean' >'{tree}.log' 2>&1""")
+    return cached("debian-server", build)
