@@ -35,15 +35,14 @@ def cached(name: str, build: Callable[[Path], None]) -> Path:
     return directory
 
 
-def debian(name: str = "debian", *packages: str) -> Path:
-    """A minimal Debian 12, with additional packages."""
+def debian() -> Path:
+    """A minimal Debian 12."""
     def build(tree: Path) -> None:
         install("debootstrap")
-        include = "--include=" + ",".join(packages) if packages else ""
         shell(f"""
-            unshare --mount debootstrap --variant=minbase {include} bookworm '{tree}' >'{tree}.log'
+            unshare --mount debootstrap --variant=minbase bookworm '{tree}' >'{tree}.log'
             rm -rf '{tree}'/var/cache/apt/archives/*.deb '{tree}'/var/lib/apt/lists/*""")
-    return cached(name, build)
+    return cached("debian", build)
 
 
 def conda(name: str, *arguments: str) -> Path:
