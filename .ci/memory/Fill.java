@@ -80,7 +80,7 @@ public final class Fill {
             }
             case "scheduled" -> send(context, producer.setDeliveryDelay(86_400_000), kind, 1);
             case "transactional" -> prepare(context);
-            case "transactions" -> stage();
+            case "transactions" -> stage(i);
             case "large" -> sendUpTo(20, i, () -> send(context, producer, kind, 20 << 20));
             case "non-persistent" -> sendUpTo(backlog, i, () -> send(context, producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT), kind + i % 8, 200));
             case "deduplicated" -> sendUpTo(backlog, i, () -> send(context, producer.setProperty("JMS_LARCH_DEDUP_ID", "id" + i), kind + i % 32, 1));
@@ -147,14 +147,13 @@ public final class Fill {
         count.addAndGet(BATCH);
     }
 
-    /** A transaction reports a refusal only at its commit, so a second one finds out whether there is room. */
-    private void stage() {
+    /** A transaction reports a refusal only at its commit. The twelfth exceeds what one user may have open. */
+    private void stage(int number) {
         JMSContext context = connect(JMSContext.SESSION_TRANSACTED);
         for (int i = 0; i < 50_000; i++) counted(context).createProducer().send(context.createQueue(kind), new byte[100]);
-        JMSContext probe = context.createContext(JMSContext.SESSION_TRANSACTED);
-        for (int i = 0; i < 5_000; i++) probe.createProducer().send(context.createQueue(kind), new byte[100]);
-        probe.commit();
-        confirmed.merge(kind, 5_000, Integer::sum);
+        if (number < 11) return;
+        context.commit();
+        refusal.set("never refused");
     }
 
     private void verify(LarchConnectionFactory restarted) {
