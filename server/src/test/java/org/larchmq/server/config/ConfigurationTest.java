@@ -120,6 +120,7 @@ class ConfigurationTest {
         texts.put("limits.maxTransaction", "32KiB");
         texts.put("limits.maxTransactionMessages", "33");
         texts.put("limits.memoryBudget", "34MiB");
+        texts.put("limits.maxHeapPercent", "80");
         texts.put("limits.maxDestinations", "35");
         texts.put("limits.maxConsumersPerConnection", "36");
         texts.put("limits.maxUnsettledPerConsumer", "37");

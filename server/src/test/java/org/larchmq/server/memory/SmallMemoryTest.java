@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.config.Configuration.Given;
 
@@ -19,14 +20,15 @@ class SmallMemoryTest {
 
     @Test
     void defaultsFollowASmallHeapAndExplicitValuesStay() {
-        BrokerSettings settings = load(Given.parse("schedule.max=10000000"))
+        BrokerSettings settings = load(Given.parse("schedule.max=10000000"), Given.parse("limits.maxHeapPercent=50"))
                 .fitToHeap(160 << 20)
                 .brokerSettings(Path.of("data"), Authenticator.anonymousOnly());
         assertThat(settings.limits().maxDestinations()).isEqualTo(20_480);
         assertThat(settings.network().maxConnections()).isEqualTo(2_560);
         assertThat(settings.store().tailMemoryBytes()).isEqualTo(11 << 20);
         assertThat(settings.schedule().max()).isEqualTo(10_000_000);
-        assertThat(settings.limits().heap().isEnabled()).isTrue();
+        assertThat(settings.limits().heap().thresholdBytes(HeapLimit.Level.FULL))
+                .isEqualTo(80 << 20);
     }
 
     @Test
