@@ -45,7 +45,11 @@ final class SelfSignedCommand implements Callable<Integer> {
         out.println("Generated a certificate for " + String.join(", ", names) + ", valid for " + DAYS + " days");
         out.println("Broker:  larchmq start --data DIR --set tls.certificate=" + made.certificate() + " --set tls.key="
                 + made.key());
-        out.println("Clients: tls://" + names.get(0) + "?trust=" + made.certificate());
+        String host = names.stream()
+                .filter(name -> !name.startsWith("*"))
+                .findFirst()
+                .orElse(names.get(0).replace("*", "HOST"));
+        out.println("Clients: tls://" + host + "?trust=" + made.certificate());
         if ("root".equals(System.getProperty("user.name")))
             out.println("The key belongs to root. For a broker that runs as another user: chown USER " + made.key());
         return ExitCodes.OK;

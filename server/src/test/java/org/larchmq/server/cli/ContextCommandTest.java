@@ -117,7 +117,7 @@ class ContextCommandTest {
 
     @Test
     void selfSignedSaysHowToUseItsFilesAndReplacesNone() {
-        String said = ok("tls", "self-signed", file("tls"), "--name", "mq.example.org,10.0.0.1");
+        String said = ok("tls", "self-signed", file("tls"), "--name", "*.example.net,mq.example.org,10.0.0.1");
         assertThat(said).contains("tls.key=" + file("tls/key.pem"));
         assertThat(said).contains("tls://mq.example.org?trust=" + file("tls/certificate.pem"));
         fails(ExitCodes.FAILED, "already exists", "tls", "self-signed", file("tls"));
