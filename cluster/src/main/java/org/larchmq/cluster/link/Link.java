@@ -11,6 +11,7 @@ import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +67,10 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     /** See the constructor. */
     String dialed() {
         return dialed;
+    }
+
+    boolean wasDialed(String address, InetSocketAddress resolved) {
+        return address.equals(dialed) && resolved.equals(context.channel().remoteAddress());
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -76,6 +77,8 @@ public final class Links implements Peers {
             new DefaultThreadFactory("larchmq-link-tls", true),
             new ThreadPoolExecutor.DiscardPolicy());
     private final Set<String> otherShards = new HashSet<>();
+    private UnaryOperator<InetSocketAddress> lookup =
+            named -> new InetSocketAddress(named.getHostString(), named.getPort());
     private Exchange exchange;
     private ShardLink.Owner shardLinks; // null while none are accepted
     private MutualTls tls; // null without TLS
@@ -213,6 +216,11 @@ public final class Links implements Peers {
         tls = mutualTls;
     }
 
+    /** Replaces the system's name resolution, before the first dial. */
+    void resolveWith(UnaryOperator<InetSocketAddress> names) {
+        lookup = names;
+    }
+
     boolean isEncrypted() {
         return tls != null;
     }
@@ -253,12 +261,11 @@ public final class Links implements Peers {
     void resolve(String address, Consumer<InetSocketAddress> then) {
         InetSocketAddress named = Addresses.parse(address);
         // a name server that does not answer must not hold up the shard
-        CompletableFuture.supplyAsync(() -> new InetSocketAddress(named.getHostString(), named.getPort()), resolver)
-                .thenAcceptAsync(then, loop);
+        CompletableFuture.supplyAsync(() -> lookup.apply(named), resolver).thenAcceptAsync(then, loop);
     }
 
     private void connect(String address, InetSocketAddress to) {
-        if (closed || to.isUnresolved()) {
+        if (closed || to.isUnresolved() || links.stream().anyMatch(link -> link.wasDialed(address, to))) {
             dialing.remove(address);
             return;
         }
@@ -280,10 +287,13 @@ public final class Links implements Peers {
                 .connect(to);
     }
 
+    /**
+     * Whether the broker that advertises an address is connected. If another broker has answered there, the name is an alias or its
+     * DNS answer was stale, so it is resolved again, and dialled once for each IP address.
+     */
     private boolean isConnected(String address) {
         for (Link link : links) {
-            boolean isHere = link.card() != null && link.card().address().equals(address);
-            if (isHere || address.equals(link.dialed())) return true;
+            if (address.equals(link.card() == null ? link.dialed() : link.card().address())) return true;
         }
         return false;
     }

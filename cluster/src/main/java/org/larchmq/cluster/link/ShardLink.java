@@ -9,6 +9,7 @@ import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ public final class ShardLink extends SimpleChannelInboundHandler<ByteBuf> {
     private final Map<Long, PendingCall> pending = new HashMap<>();
     private long lastNumber;
     private int unanswered;
+    private boolean isResolving;
     private @Nullable Registration peer;
     private List<ShardInfo> peerShards = List.of();
     private @Nullable Registration announced;
@@ -101,6 +103,21 @@ public final class ShardLink extends SimpleChannelInboundHandler<ByteBuf> {
 
     public boolean hasPendingCalls() {
         return !pending.isEmpty();
+    }
+
+    /**
+     * Closes the link if a stale DNS answer has led it to the wrong broker: the peer advertises another address than the dialled one,
+     * which now resolves differently. A link through an alias of the peer stays open.
+     */
+    public void closeIfMisdirected(Links resolver) {
+        if (isResolving || dialed == null || peer == null || peer.address().equals(dialed)) return;
+        isResolving = true;
+        resolver.resolveIfOpen(dialed, this::resolvedAgain);
+    }
+
+    private void resolvedAgain(InetSocketAddress current) {
+        isResolving = false;
+        if (!current.isUnresolved() && !current.equals(channel.remoteAddress())) close();
     }
 
     public void close() {

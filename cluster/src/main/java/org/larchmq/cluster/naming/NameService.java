@@ -225,6 +225,7 @@ public final class NameService {
         wanted.forEach(this::dial);
         for (ShardLink link : List.copyOf(links)) {
             if (isSpare(link, wanted)) link.close();
+            else if (link.dialed() != null && wanted.contains(link.dialed())) link.closeIfMisdirected(dialer);
         }
         listeners.forEach(Runnable::run);
     }

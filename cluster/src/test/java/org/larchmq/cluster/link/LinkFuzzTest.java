@@ -160,7 +160,7 @@ class LinkFuzzTest {
     }
 
     /** Lets everybody in, and uses addresses as a member does. */
-    private static final class Welcoming implements Exchange {
+    static final class Welcoming implements Exchange {
         Card self = CARD;
 
         @Override
