@@ -454,6 +454,7 @@ def full_session(name):
         publisher.send(b"".join(publish(V3, name, payloads[index], 1, index + 1) for index in range(start, start + 100)))
         for _ in range(100):
             publisher.next("PUBACK")
+    let_one_second_expire()  # the oldest messages are dropped in the background
     client, kept = session(V3, name, True), differs("A full session", mosquitto=payloads[:1000], larchmq=payloads[100:])
     expect(client.take(1), kept[:1])
     expect((client.take(len(kept) - 1), client.rest(name)), (kept[1:], []))
