@@ -10,14 +10,25 @@ import urllib.request
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
+ROOT = Path(__file__).resolve().parents[2]
 TIMEOUT_SECONDS = 300
+SERVICE_NETWORK = "192.0.2.0/24"
 
 
-def wait_for(what: str, condition) -> None:
+def installed(name: str, *packages: str) -> Path:
+    """The programs of some packages of conda-forge."""
+    prefix = ROOT / "target/kubernetes" / name
+    if not (prefix / "bin").exists():
+        subprocess.run(["micromamba", "create", "-q", "-y", "-p", prefix, "-c", "conda-forge", *packages], check=True)
+    return prefix / "bin"
+
+
+def wait_for(what: str, condition, pause_seconds: float = 0.2):
     deadline = time.monotonic() + TIMEOUT_SECONDS
-    while not condition():
+    while not (result := condition()):
         assert time.monotonic() < deadline, f"timed out waiting for {what}"
-        time.sleep(0.2)
+        time.sleep(pause_seconds)
+    return result
 
 
 def three_ports() -> list[int]:
@@ -31,7 +42,7 @@ def three_ports() -> list[int]:
 class ControlPlane:
     """`environment` points helm and kubectl at this control plane, and hides the user's configuration from them."""
 
-    def __init__(self, work: Path, path: str, cleanup: ExitStack):
+    def __init__(self, work: Path, path: str, cleanup: ExitStack, controllers: str):
         self.work, self.cleanup = work, cleanup
         self.port, etcd_port, peer_port = three_ports()
         self.url, self.token = f"https://127.0.0.1:{self.port}", secrets.token_hex(16)
@@ -53,14 +64,13 @@ class ControlPlane:
         self.start("etcd", f"--data-dir={work}/etcd", f"--listen-client-urls={etcd}", f"--advertise-client-urls={etcd}",
                    f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=default={peer}")
         self.start("kube-apiserver", f"--etcd-servers={etcd}", "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1",
-                   f"--secure-port={self.port}", "--endpoint-reconciler-type=none", "--service-cluster-ip-range=192.0.2.0/24",
+                   f"--secure-port={self.port}", "--endpoint-reconciler-type=none", f"--service-cluster-ip-range={SERVICE_NETWORK}",
                    f"--tls-cert-file={self.certificate}", f"--tls-private-key-file={key}", f"--token-auth-file={work}/tokens.csv",
                    "--authorization-mode=RBAC", f"--service-account-issuer={self.url}", f"--service-account-key-file={key}",
-                   f"--service-account-signing-key-file={key}")
+                   f"--service-account-signing-key-file={key}", "--kubelet-preferred-address-types=InternalIP")
         wait_for("the API server", lambda: self.exists("/api/v1/namespaces/default"))
         self.start("kube-controller-manager", f"--kubeconfig={kubeconfig}", "--secure-port=0", "--leader-elect=false",
-                   "--use-service-account-credentials",
-                   "--controllers=statefulset,disruption,serviceaccount,garbagecollector,clusterrole-aggregation")
+                   "--use-service-account-credentials", f"--controllers={controllers}", f"--flex-volume-plugin-dir={work}/plugins")
         wait_for("the controllers", lambda: self.exists("/api/v1/namespaces/default/serviceaccounts/default"))
 
     def start(self, *command: str) -> None:

@@ -1,0 +1,80 @@
+"""Runs the commands of the Kubernetes page on a real node, and a client in a pod."""
+import json
+import re
+import secrets
+import subprocess
+import textwrap
+from pathlib import Path
+
+from control_plane import ROOT, wait_for
+
+PAGE = ROOT / "docs/operate/kubernetes.md"
+COMMAND_TIMEOUT_SECONDS = 900
+DATA = "--data /var/lib/larchmq/data"
+# Six brokers must fit on one small node.
+ONE_NODE = "--set spreadOver=,resources.requests.cpu=200m,resources.requests.memory=512Mi,javaOptions=-XX:TieredStopAtLevel=1"
+
+
+def printed(heading: str) -> str:
+    """All code blocks between a heading and the next one."""
+    section = PAGE.read_text().split(f"# {heading}\n")[1].split("\n#")[0]
+    blocks = section.split("```")[1::2]
+    assert blocks, f"'{heading}' has no commands"
+    return "".join(map(textwrap.dedent, blocks))
+
+
+class Administrator:
+    """Works in a directory whose `deploy` is that of one distribution."""
+
+    def __init__(self, directory: Path, environment: dict[str, str]):
+        self.directory, self.password, self.image = directory, secrets.token_hex(12), ""
+        self.environment = environment
+        directory.mkdir(exist_ok=True)
+
+    def use(self, distribution: Path, image: str) -> None:
+        (self.directory / "deploy").unlink(missing_ok=True)
+        (self.directory / "deploy").symlink_to(distribution / "deploy")
+        self.environment = self.environment | {"PATH": f"{distribution}/bin:{self.environment['PATH']}"}
+        self.image = image
+
+    def run(self, commands: str, answer: str = "") -> None:
+        subprocess.run(["bash", "-o", "pipefail", "-exc", commands], cwd=self.directory, env=self.environment, input=answer, text=True,
+                       check=True, timeout=COMMAND_TIMEOUT_SECONDS)
+
+    def output(self, command: str) -> str:
+        """The standard output of a command that may fail."""
+        return subprocess.run(["bash", "-c", command], cwd=self.directory, env=self.environment, capture_output=True, text=True,
+                              timeout=COMMAND_TIMEOUT_SECONDS).stdout
+
+    def follow(self, heading: str, answer: str = "") -> None:
+        self.run(printed(heading).replace("IMAGE", self.image).replace("helm install", f"helm install {ONE_NODE}"), answer)
+
+    def brokers(self) -> list[dict]:
+        return json.loads(self.output("kubectl get pods -l app.kubernetes.io/instance=larchmq -o json"))["items"]
+
+    def await_ready(self, count: int) -> None:
+        def is_ready(pod: dict) -> bool:
+            return "deletionTimestamp" not in pod["metadata"] and any(each["ready"] for each in pod["status"].get("containerStatuses", []))
+        wait_for(f"{count} ready pods", lambda: list(map(is_ready, self.brokers())) == [True] * count, pause_seconds=2)
+
+    def leader(self) -> str:
+        """The leading pod of the shard main, once all its replicas are in sync."""
+        status = f"kubectl exec larchmq-0 -- larchmq cluster status {DATA}"
+        return wait_for("replicas in sync", lambda: re.search(r"(\d) of \1 replicas in sync.*\nleader (larchmq-\d)", self.output(status)),
+                        pause_seconds=3)[2]
+
+    def start_client_pod(self) -> None:
+        """It keeps the current image, and so its client jars, when the brokers are upgraded."""
+        broker = self.brokers()[0]["spec"]
+        pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "client"}, "spec": {
+            "securityContext": broker["securityContext"], "terminationGracePeriodSeconds": 1, "automountServiceAccountToken": False,
+            "volumes": [{"name": "files", "configMap": {"name": "client"}}],
+            "containers": [{"name": "client", "image": self.image, "command": ["sleep", "infinity"], "workingDir": "/client",
+                            "env": [{"name": "PASSWORD", "value": self.password}], "resources": {"requests": {"cpu": "200m"}},
+                            "securityContext": broker["containers"][0]["securityContext"],
+                            "volumeMounts": [{"name": "files", "mountPath": "/client"}]}]}}
+        self.run(f"""
+            javac -proc:none --release 17 -cp 'deploy/../client/*' -d . '{ROOT}/.ci/kubernetes/Ledger.java'
+            kubectl create configmap client --from-file=Ledger.class --from-file=ca.crt=certificates/certificate.pem
+            kubectl create -f -
+            kubectl wait --for=condition=Ready --timeout=5m pod/client""", json.dumps(pod))
