@@ -38,6 +38,7 @@ storage:
   # Empty for the default class.
   className: ""
 
+# The heap and the broker's default limits follow from the memory limit.
 # No limit for the processor: a leader that is throttled for two seconds loses its lease.
 resources:
   requests:
@@ -75,7 +76,7 @@ serviceMonitor:
 nameOverride: ""
 fullnameOverride: ""
 
-# JVM options of the broker, such as -Xmx1g
+# JVM options of the broker, such as -Xlog:gc. For a larger heap, raise the memory in resources instead.
 javaOptions: ""
 
 podAnnotations: {}
