@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
 public final class SpellingHints {
     private static final String QUEUE = "queue://", TOPIC = "topic://";
     private static final Pattern WILDCARD_LEVEL = Pattern.compile("(^|/)[+#*>]/|/\\.?[+#*>]\\z");
+    private static final Pattern MOSQUITTO_PLACEHOLDER = Pattern.compile("%[uc](?!\\p{Alnum})");
     private static final Set<String> WILDCARDS =
             Set.of(Wildcards.ONE_WORD, Wildcards.ONE_OR_MORE, Wildcards.ZERO_OR_MORE);
 
@@ -41,18 +42,47 @@ public final class SpellingHints {
 
     /** Returns a sentence with a remedy for a filter, and for a name with a slash that may be meant as an MQTT topic. */
     public static Optional<String> hintFor(String typed) {
+        String problem = patternOf(typed).isPresent()
+                ? "'" + typed + "' is spelled like an MQTT filter, which has no wildcards here;"
+                : "a slash in '" + typed + "' is a dot to MQTT clients; if it separates the levels of an MQTT topic,";
+        return respell(typed).map(meant -> problem + " write '" + meant + "'");
+    }
+
+    /** Like {@link #hintFor}, for the pattern of a grant, which may also have a placeholder of Mosquitto. */
+    public static Optional<String> hintForGrant(String typed) {
+        String replaced = MOSQUITTO_PLACEHOLDER
+                .matcher(typed)
+                .replaceAll(match -> match.group().equals("%u") ? "\\${user}" : "\\${clientid}");
+        if (replaced.equals(typed)) return hintFor(typed);
+        return Optional.of("'" + typed + "' has a placeholder of Mosquitto, which is literal text here; write '"
+                + respell(replaced).orElse(replaced) + "'");
+    }
+
+    /** Like {@link #refuseFilter}, for the pattern of a grant. */
+    public static void refuseInGrant(String typed) {
+        if (patternOf(typed).isPresent() || MOSQUITTO_PLACEHOLDER.matcher(typed).find())
+            throw new IllegalArgumentException(hintForGrant(typed).orElseThrow());
+    }
+
+    /** Returns the address for a bare name in either spelling that is known to be meant for MQTT. */
+    public static String mqttAddressOf(String name) {
+        return respell(name).orElse(TOPIC + name);
+    }
+
+    private static Optional<String> respell(String typed) {
         Optional<String> pattern = patternOf(typed);
-        if (pattern.isPresent()) {
-            return Optional.of("'" + typed + "' is spelled like an MQTT filter, which has no wildcards here; write '"
-                    + (typed.startsWith(QUEUE) ? QUEUE : TOPIC) + pattern.get() + "'");
-        }
+        if (pattern.isPresent()) return Optional.of((typed.startsWith(QUEUE) ? QUEUE : TOPIC) + pattern.get());
         String name = withoutKind(typed);
-        if (typed.startsWith(QUEUE) || !name.contains("/") || name.contains("://")) return Optional.empty();
+        if (typed.startsWith(QUEUE) || !name.contains("/") || name.contains("://") || hasOnlyInnerSlashes(name))
+            return Optional.empty();
         // whoever writes a wildcard after a dot uses dots as separators
-        String meant = Wildcards.isPattern(name) ? name.replace('/', '.') : translate(name);
-        return Optional.of("a slash in '" + typed
-                + "' is a dot to MQTT clients; if it separates the levels of an MQTT topic, write '" + TOPIC + meant
-                + "'");
+        return Optional.of(TOPIC + (Wildcards.isPattern(name) ? name.replace('/', '.') : translate(name)));
+    }
+
+    /** Recognizes the broker's spelling of a level with dots, as in {@code devices.pump7/example.#}. */
+    private static boolean hasOnlyInnerSlashes(String name) {
+        return name.lastIndexOf('.', name.indexOf('/')) >= 0
+                && (Wildcards.isPattern(name) || name.lastIndexOf('.') > name.lastIndexOf('/'));
     }
 
     /** Returns {@link #hintFor} as a sentence to append to an outcome; empty if there is none. */

@@ -74,7 +74,7 @@ public final class NamePattern {
     }
 
     private IllegalArgumentException wrong(String why) {
-        SpellingHints.refuseFilter(text);
+        SpellingHints.refuseInGrant(text);
         return new IllegalArgumentException("the pattern '" + text + "' " + why);
     }
 

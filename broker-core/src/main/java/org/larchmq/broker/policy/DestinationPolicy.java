@@ -23,6 +23,7 @@ import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.LossPrevention;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.RunTimeSettings;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.message.Wildcards;
 import org.larchmq.routing.GroupTopicNames;
 
@@ -188,7 +189,8 @@ public final class DestinationPolicy {
         }
         if (pattern.isTopic()) return Optional.empty();
         if (setting == BacklogLimits.BOUND)
-            return Optional.of(prefix + "MQTT subscribes only to topics. Write topic://" + pattern.name());
+            return Optional.of(prefix + "MQTT subscribes only to topics. Write '"
+                    + SpellingHints.mqttAddressOf(pattern.name()) + "'");
         if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
             return Optional.of(
                     prefix + "a full queue always rejects senders. Use a time to live to discard old messages");

@@ -73,7 +73,7 @@ final class PermissionCommand extends GroupCommand {
     static final class Give extends OnRule {
         @Override
         void run(RuleEditor editor) throws IOException {
-            SpellingHints.refuseFilter(grant().pattern().toString());
+            SpellingHints.refuseInGrant(grant().pattern().toString());
             editor.grant(role, grant());
             say("Granted " + grant() + " to role '" + role + "'" + warning());
             noteOpenLoopback(editor.rules());

@@ -172,7 +172,8 @@ public final class DestinationOperations {
     private static Outcome create(Call call) {
         Address address = call.get(DESTINATION);
         if (call.get(MQTT) && !address.isTopic())
-            throw AdminError.BAD_REQUEST.because("MQTT has no queues", "write topic://" + address.name());
+            throw AdminError.BAD_REQUEST.because(
+                    "MQTT has no queues", "write '" + SpellingHints.mqttAddressOf(address.name()) + "'");
         boolean isNew = call.change(changes -> call.get(MQTT)
                 ? changes.createOnDemandTopic(address.name())
                 : changes.create(address.isTopic(), address.name()));

@@ -107,7 +107,7 @@ public final class UsersFile implements RuleStore {
     synchronized void secure() {
         rules.roles().stream()
                 .flatMap(role -> role.grants().stream())
-                .flatMap(grant -> SpellingHints.hintFor(grant.pattern().toString()).stream())
+                .flatMap(grant -> SpellingHints.hintForGrant(grant.pattern().toString()).stream())
                 .forEach(hint -> LOG.warn("LMQ419 {}: {}", file, hint));
         if (hasOldHashes) {
             change(same -> same).whenComplete((done, failure) -> {

@@ -53,7 +53,7 @@ class MqttSpellingTest {
     }
 
     private static String hintIn(Object output) {
-        Matcher hint = Pattern.compile("(?:write|as in) '([^']+)'").matcher(output.toString());
+        Matcher hint = Pattern.compile("(?:[Ww]rite|as in) '([^']+)'").matcher(output.toString());
         assertThat(hint.find()).as("a hint in %s", output).isTrue();
         return hint.group(1);
     }
@@ -157,5 +157,46 @@ class MqttSpellingTest {
             device.publish("open/7/v1.2", "found", 1);
             assertThat(stomp.receive().text()).isEqualTo("found");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"topic://q/%u/#, q/ann/x", "topic://r.%c.#, r/ann/x", "s/%u/%c, s/ann/ann", "t.dev-%u, t/dev-ann"})
+    void theHintForAPlaceholderOfMosquittoCoversTheUsersTopic(String typed, String topic) throws Exception {
+        broker.call("user set", "user", "ann");
+        broker.setPassword("ann", broker.password);
+        run(
+                "permission",
+                "grant",
+                "everybody",
+                "send,create",
+                hintIn(broker.larchmq("permission", "grant", "everybody", "send,create", typed)));
+        try (var device = MqttTestClient.connect(
+                broker.protocolPort("mqtt.port"), v5("ann").user("ann", broker.password))) {
+            device.publish(topic, "x", 1);
+            assertThatThrownBy(() -> device.publish(topic.replace("ann", "bob"), "x", 1))
+                    .hasMessageContaining("lacks the permission");
+        }
+    }
+
+    @Test
+    void theRemedyForABareNameIsTheTopicThatMqttUses() {
+        run(
+                "destination",
+                "set",
+                hintIn(broker.larchmq("destination", "set", "open/bare", "mqtt.maxQueued", "4321")),
+                "mqtt.maxQueued",
+                "4321");
+        run("destination", "create", hintIn(broker.larchmq("destination", "create", "open/bare", "--mqtt")), "--mqtt");
+        assertThat(broker.larchmq("destination", "show", "topic://open.bare").out())
+                .contains("4321");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic://devices.pump7/plant/example.#", "topic://devices.pump7/plant/example.state"})
+    void aDottedLevelInTheBrokersSpellingGetsNoHint(String typed) {
+        assertThat(broker.larchmq("destination", "set", typed, "readOnly", "true")
+                        .out())
+                .startsWith("Set")
+                .doesNotContain("Warning");
     }
 }
