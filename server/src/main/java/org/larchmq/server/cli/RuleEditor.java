@@ -18,7 +18,8 @@ interface RuleEditor {
     /** Returns what to tell the operator. */
     String removeUser(String name, boolean isDryRun) throws IOException;
 
-    void block(String name) throws IOException;
+    /** Returns the outcome, with any warning. */
+    String block(String name) throws IOException;
 
     void unblock(String name) throws IOException;
 

@@ -2,6 +2,7 @@ package org.larchmq.server.cli;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import org.larchmq.broker.access.AccessRules;
@@ -13,6 +14,7 @@ import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.operation.AccessOperations;
 import org.larchmq.server.operation.LoginOperations;
 import org.larchmq.server.operation.MqttStateOperations;
+import org.larchmq.server.operation.UserBlocks;
 import org.larchmq.server.security.AuditFile;
 import org.larchmq.server.security.Bindings;
 import org.larchmq.server.security.CertificateLogins;
@@ -59,8 +61,10 @@ final class RulesInFile implements RuleEditor {
     }
 
     @Override
-    public void block(String name) {
+    public String block(String name) {
         change("user.block", name, "", rules -> rules.block(name));
+        return UserBlocks.summary(
+                name, Optional.ofNullable(settings.userFromSubject()).flatMap(pattern -> pattern.userOfText(name)));
     }
 
     @Override

@@ -81,8 +81,8 @@ record RulesOverHttp(AdminClient client, Consumer<String> incomplete) implements
     }
 
     @Override
-    public void block(String name) throws IOException {
-        change("user block", Map.of("user", name));
+    public String block(String name) throws IOException {
+        return (String) change("user block", Map.of("user", name)).get("summary");
     }
 
     @Override

@@ -160,8 +160,7 @@ final class UserCommand extends GroupCommand {
 
         @Override
         void run(RuleEditor editor) throws IOException {
-            editor.block(name);
-            say("Blocked user '" + name + "'");
+            say(editor.block(name));
         }
     }
 

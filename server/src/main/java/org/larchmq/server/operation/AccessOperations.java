@@ -125,8 +125,7 @@ public final class AccessOperations {
                         .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(USER)
-                        .does(call -> change(
-                                call, "Blocked user '" + call.get(USER) + "'", rules -> rules.block(call.get(USER)))),
+                        .does(call -> UserBlocks.block(call, call.get(USER))),
                 changing("user unblock", "Admit a blocked user again.")
                         .shards(ShardPlan.METADATA)
                         .by(ADMIN)
@@ -257,7 +256,7 @@ public final class AccessOperations {
     }
 
     private static Outcome grant(Call call, boolean gives) {
-        if (gives) SpellingHints.refuseFilter(call.get(PATTERN));
+        if (gives) SpellingHints.refuseInGrant(call.get(PATTERN));
         Grant grant = Grant.of(call.get(PERMISSIONS), call.get(PATTERN));
         String role = call.get(ROLE);
         return gives

@@ -173,9 +173,12 @@ public final class MqttStateOperations {
 
     /** A clause for the removal of a user; empty if that leaves no sessions. */
     static String warningForUser(Call call, String user) {
-        boolean mayHaveSessions = findsAny(call, mqtt -> mqtt.sessions(Optional.of(user), "", "", 1))
+        return mayHaveSessions(call, user) ? warningForUser(user) : "";
+    }
+
+    static boolean mayHaveSessions(Call call, String user) {
+        return findsAny(call, mqtt -> mqtt.sessions(Optional.of(user), "", "", 1))
                 .orElseGet(() -> hasRecords(call));
-        return mayHaveSessions ? warningForUser(user) : "";
     }
 
     /** A clause for the removal of a user who may have sessions. */

@@ -2,7 +2,6 @@ package org.larchmq.server.security;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
-import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Identity;
 import org.larchmq.message.Trail;
@@ -33,12 +32,12 @@ public final class Bindings {
 
     private static String authority(String subject) {
         try {
-            return TrustedAuthorities.nameOf(new X500Principal(subject.replaceFirst("^subject=", "")));
+            return TrustedAuthorities.nameOf(SubjectNames.parse(subject));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "'" + Trail.cut(subject, 100)
-                            + "' is not the subject of a CA; write it like CN=Devices,O=Example, as"
-                            + " `openssl x509 -noout -subject -nameopt RFC2253` prints it",
+                            + "' is not the subject of a CA; write it like CN=Devices,O=Example, or as"
+                            + " `openssl x509 -noout -subject -nameopt RFC2253,oid` prints it",
                     e);
         }
     }

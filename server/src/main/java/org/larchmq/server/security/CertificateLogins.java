@@ -101,4 +101,11 @@ public final class CertificateLogins {
                 ? security.certificates().whyIneffective(binding)
                 : Optional.empty();
     }
+
+    /** Returns the name that a running broker takes from a certificate with this subject; empty for any other text. */
+    public static Optional<String> userOf(Authenticator authenticator, String subject) {
+        return authenticator instanceof Security security
+                ? Optional.ofNullable(security.certificates().pattern).flatMap(each -> each.userOfText(subject))
+                : Optional.empty();
+    }
 }

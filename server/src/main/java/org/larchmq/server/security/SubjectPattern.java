@@ -38,7 +38,20 @@ public final class SubjectPattern {
 
     /** Returns the user, unless the subject does not match or names more than one. */
     Optional<String> userOf(X500Principal subject) {
-        List<Rdn> parts = parts(subject.getName());
+        // a pattern may name attributes by OID, or as OpenSSL does
+        return userIn(parts(subject.getName())).or(() -> userIn(parts(SubjectNames.format(subject))));
+    }
+
+    /** Like {@link #userOf(X500Principal)}, for a text that may not be a subject at all. */
+    public Optional<String> userOfText(String text) {
+        try {
+            return userOf(SubjectNames.parse(text));
+        } catch (IllegalArgumentException notASubject) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> userIn(List<Rdn> parts) {
         List<Rdn> users = parts.stream()
                 .filter(part -> part.toAttributes().get(userType) != null)
                 .toList();

@@ -27,9 +27,6 @@ import org.jspecify.annotations.NullMarked;
 final class TrustedAuthorities {
     static final TrustedAuthorities NONE = new TrustedAuthorities(List.of());
 
-    private static final Map<String, String> KEYWORDS =
-            Map.of("1.2.840.113549.1.9.1", "EMAILADDRESS", "2.5.4.5", "SERIALNUMBER");
-
     /** For each CA, its own name and those of the trusted CAs above it. */
     private final Map<X509Certificate, Set<String>> lineages = new HashMap<>();
 
@@ -77,7 +74,7 @@ final class TrustedAuthorities {
 
     /** Returns the form in which a binding stores the subject of a CA. */
     static String nameOf(X500Principal subject) {
-        return LdapNames.normalize(subject.getName(X500Principal.RFC2253, KEYWORDS));
+        return LdapNames.normalize(SubjectNames.format(subject));
     }
 
     /** Returns the names of all trusted CAs, sorted. */

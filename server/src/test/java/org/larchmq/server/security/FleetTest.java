@@ -36,6 +36,8 @@ class FleetTest {
     private static final TestCertificate DEVICES = TestCertificate.root("CN=Devices,O=Example");
     private static final TestCertificate FACTORY = DEVICES.subordinate("CN=Factory 2");
     private static final TestCertificate OFFICE = TestCertificate.root("CN=Office,EMAILADDRESS=it@example.com");
+    private static final TestCertificate QUALIFIED =
+            TestCertificate.root("CN=Thürd,SURNAME=Lee,2.5.4.5=7,2.5.4.17=123,2.5.4.97=VATDE-1,1.2.3.4=x");
 
     @TempDir
     private static Path directory;
@@ -48,7 +50,9 @@ class FleetTest {
 
     @BeforeAll
     static void start() throws Exception {
-        trust = Files.writeString(directory.resolve("trust.pem"), DEVICES.certificatePem() + OFFICE.certificatePem());
+        trust = Files.writeString(
+                directory.resolve("trust.pem"),
+                DEVICES.certificatePem() + OFFICE.certificatePem() + QUALIFIED.certificatePem());
         settings = new String[] {
             "mqtt.tlsPort=0",
             "stomp.tlsPort=0",
@@ -267,6 +271,37 @@ class FleetTest {
             try (var device = connect(restored, DEVICES.issue("door8"), v5("door8"))) {
                 device.publish("devices/door8/state", "on", 1);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "subject=CN=Th\\C3\\BCrd,SN=Lee,serialNumber=7,postalCode=123,organizationIdentifier=VATDE-1,1.2.3.4=#0C0178",
+                "2.5.4.3=Th\\C3\\BCrd,2.5.4.4=Lee,2.5.4.5=7,2.5.4.17=123,2.5.4.97=VATDE-1,1.2.3.4=#0C0178"
+            })
+    void aCaIsBoundByItsSubjectAsOpensslPrintsIt(String subject) throws Exception {
+        assertThat(run("role", "bind", "device", "ca:" + subject)).doesNotContain("Warning");
+        try (var device = connect(main, QUALIFIED.issue("meter"), v5("meter"))) {
+            device.publish("devices/meter/state", "on", 1);
+        }
+        run("role", "unbind", "device", "ca:" + subject);
+    }
+
+    @Test
+    void theNameOfADeviceCanComeFromAnyAttributeThatOpensslNames() {
+        assertThat(SubjectPattern.parse("serialNumber=${user},postalCode=123")
+                        .userOf(QUALIFIED.certificate().getSubjectX500Principal()))
+                .contains("7");
+    }
+
+    @Test
+    void aBlockThatMissesItsDeviceSaysSo() throws Exception {
+        try (var device = connect(shard, DEVICES.issue("door9"), v5("door9"))) {
+            assertThat(run("user", "block", "CN=door9,O=Example")).contains("Warning", "block 'door9'");
+            assertThat(run("user", "block", "door")).contains("Warning", "no connection");
+            assertThat(run("user", "block", "door9")).doesNotContain("Warning");
+            assertThat(device.awaitClosed().toString()).contains("is blocked");
         }
     }
 }

@@ -1,0 +1,49 @@
+package org.larchmq.server.operation;
+
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.Views.ConnectionView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.security.CertificateLogins;
+
+/**
+ * Blocks an external user, and warns if the name may be the wrong one. It cannot refuse such a name, because the user may be offline,
+ * and a CA may issue any name.
+ */
+@NullMarked
+public final class UserBlocks {
+    private static final int SEARCHED_CONNECTIONS = 1_000;
+
+    private UserBlocks() {}
+
+    static Outcome block(Call call, String name) {
+        Optional<String> meant =
+                CertificateLogins.userOf(call.services().node().settings().authenticator(), name);
+        String summary = summary(name, meant);
+        if (meant.isEmpty() && !mayBeConnected(call, name) && !MqttStateOperations.mayHaveSessions(call, name)) {
+            summary += ". Warning: no connection or MQTT session with exactly this name was found;"
+                    + " check it with 'larchmq connection list'";
+        }
+        return AccessOperations.change(call, summary, rules -> rules.block(name));
+    }
+
+    /** Describes a block. If the name is the subject of a certificate, {@code meant} is the user of that certificate. */
+    public static String summary(String name, Optional<String> meant) {
+        return "Blocked user '" + name + "'"
+                + meant.map(user -> ". Warning: this does not keep out the certificate with that subject; block '"
+                                + user + "'")
+                        .orElse("");
+    }
+
+    private static boolean mayBeConnected(Call call, String name) {
+        try {
+            Page<ConnectionView> found = call.list(all -> all.connections(name, "", SEARCHED_CONNECTIONS));
+            return !found.next().isEmpty()
+                    || found.items().stream().anyMatch(each -> each.user().equals(name));
+        } catch (AdminException | ProtocolException notReady) {
+            return true; // must not prevent the block
+        }
+    }
+}
