@@ -104,9 +104,9 @@ class RuleChangesTest {
     @Test
     void atTheLimitOfUsersPasswordsCanStillChange() {
         List<User> users =
-                IntStream.range(0, 10_000).mapToObj(i -> User.named("u" + i)).toList();
+                IntStream.range(0, 50_000).mapToObj(i -> User.named("u" + i)).toList();
         AccessRules full = AccessRules.of(users, List.of());
-        assertThatThrownBy(() -> full.withUser("ann", user -> user)).hasMessageContaining("10000 users");
+        assertThatThrownBy(() -> full.withUser("ann", user -> user)).hasMessageContaining("50000 users");
         assertThat(full.withUser("u1", user -> user.withVerifier("new"))
                         .user("u1")
                         .verifier())

@@ -24,6 +24,7 @@ import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.settings.TlsSettings;
@@ -221,9 +222,16 @@ class ConfigurationTest {
                         .withWillGraceMillis(4000));
         assertThat(settings.network().tuning()).isEqualTo(new LoopTuning(false, false));
         assertThat(settings.store().retention()).isEqualTo(new RetentionLimits(208 << 20, 209));
+        HeapLimit heap = load(Optional.empty(), texts)
+                .fitToHeap(100)
+                .brokerSettings(DATA, Authenticators.NOBODY)
+                .limits()
+                .heap();
+        assertThat(heap.thresholdBytes(HeapLimit.Level.FULL)).isEqualTo(80);
         for (Record section : List.of(settings.network(), settings.store(), settings.limits(), settings.schedule())) {
             for (RecordComponent component : section.getClass().getRecordComponents()) {
-                if (component.getType() == LoopTuning.class || component.getType() == RetentionLimits.class) continue;
+                if (List.of(LoopTuning.class, RetentionLimits.class, HeapLimit.class)
+                        .contains(component.getType())) continue;
                 String name = section.getClass().getSimpleName().toLowerCase(java.util.Locale.ROOT) + "."
                         + component.getName().replaceFirst("(Bytes|Millis)$", "");
                 SettingKey key = SettingKeys.find(name).orElseThrow(() -> new AssertionError("no setting " + name));
