@@ -48,6 +48,7 @@ public final class QueueRecordStore implements RecordStore, RetainingSends.Recor
     private final Foundation shard;
     private final RecordIndex index;
     private final RecordQueue queue;
+    private final PatchedRecords records;
     private final Map<String, Listener> listeners = new HashMap<>();
     private final List<Runnable> awaitingIndex = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
@@ -63,6 +64,7 @@ public final class QueueRecordStore implements RecordStore, RetainingSends.Recor
         this.shard = shard;
         this.index = new RecordIndex(heapBytes / 10);
         this.queue = new RecordQueue(shard, index, this::report);
+        this.records = new PatchedRecords(queue, () -> shard.journal().supports(FeatureLevel.V4));
     }
 
     @Override
@@ -120,7 +122,7 @@ public final class QueueRecordStore implements RecordStore, RetainingSends.Recor
 
     private int loadNext() {
         String key = loadedUpTo == null ? null : index.keyAfter(loadedUpTo);
-        byte[] value = key == null ? null : queue.get(key);
+        byte[] value = key == null || key.startsWith(PatchedRecords.PATCH) ? null : records.get(key);
         loadedUpTo = key;
         if (key == null) return -1;
         if (value == null) return 0;
@@ -173,7 +175,7 @@ public final class QueueRecordStore implements RecordStore, RetainingSends.Recor
     public byte @Nullable [] get(String key) {
         checkUsable();
         try {
-            return queue.get(key);
+            return records.get(key);
         } catch (StoreException e) {
             throw refusal(e);
         }
@@ -195,13 +197,13 @@ public final class QueueRecordStore implements RecordStore, RetainingSends.Recor
         long keptBytes = Math.min(log.reservedBytes() / 2, MAX_KEPT_RESERVE_BYTES);
         if (!log.acceptsMessages() && log.usableBytes() - value.length < keptBytes)
             throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
-        change(() -> queue.put(key, value));
+        change(() -> records.put(key, value));
     }
 
     @Override
     public void delete(String key) {
         checkUsable();
-        change(() -> queue.delete(key));
+        change(() -> records.delete(key));
     }
 
     @Override

@@ -85,6 +85,11 @@ final class RecordQueue {
                 && unreadableByKeyHash.values().stream().flatMap(Set::stream).anyMatch(lane::isPending);
     }
 
+    /** Whether a key has a record, which may be corrupt. */
+    boolean mayHave(String key) {
+        return index.offsetOf(key) != null || unreadableByKeyHash.containsKey(MessageLayout.tagHash(key));
+    }
+
     byte @Nullable [] get(String key) {
         Long offset = index.offsetOf(key);
         StoredRecord record = offset == null ? null : read(offset);

@@ -91,13 +91,16 @@ class RecordStoreSimulationTest {
             assertThat(sends).isPositive();
             assertThat(broker.shard.log().startOffset()).isGreaterThan(SEGMENT_BYTES);
             for (String key : current().keySet()) change(key, null);
+            for (int i = 0; i < 2; i++) change(RecordBatch.SESSION + i, null); // a crash can leave a patch behind
             assertThat(broker.shard.state().recordQueue().unsettledMessages()).isZero();
         }
 
         private void step() {
             String key = "k/" + random.nextInt(1 + random.nextInt(40));
             int choice = random.nextInt(400);
+            if (choice >= 130 && choice < 205) key = RecordBatch.SESSION + random.nextInt(2);
             if (choice < 10) send(key);
+            else if (choice >= 130 && choice < 200) change(key, edited(current().get(key)));
             else if (choice < 200) change(key, random.nextLong() + "x".repeat(random.nextInt(1500)));
             else if (choice < 280) change(key, null);
             else if (choice < 370) broker.runOne();
@@ -109,6 +112,15 @@ class RecordStoreSimulationTest {
             byte[] value = store.get(key);
             assertThat(value == null ? null : new String(value, UTF_8))
                     .isEqualTo(current().get(key));
+        }
+
+        /** Small edits, and returns to a first value that is just too short for a patch. */
+        private String edited(String value) {
+            if (value == null || random.nextInt(10) == 0) return "filter ".repeat(292);
+            int at = random.nextBoolean() ? value.length() : random.nextInt(value.length());
+            return new StringBuilder(value)
+                    .replace(at, at + random.nextInt(30), "" + random.nextLong())
+                    .toString();
         }
 
         private void change(String key, String value) {

@@ -74,6 +74,31 @@ class RecordStoreTest {
     }
 
     @Test
+    void aLargeSessionIsWrittenWholeBelowLevel4() {
+        broker.limitFeatureLevel(FeatureLevel.V3);
+        store.put("session/hub", new byte[4000]);
+        store.put("session/hub", new byte[4001]);
+
+        assertThat(store.get("patch/session/hub")).isNull();
+        assertThat(store.get("session/hub")).hasSize(4001);
+    }
+
+    @Test
+    void aPatchThatACrashLeftBehindNeverAppliesAgain() {
+        store.put("session/hub", new byte[4000]);
+        store.put("session/hub", new byte[4001]);
+        assertThat(store.get("patch/session/hub")).hasSize(12).endsWith(0, 0, 15, -95, 0, 0, 15, -96);
+        MessageRef newer = StoredRecord.encode("session/hub", TWO, 2, 0);
+        broker.journal().append(new MessageStored().set(queue().id(), 0, 2, false, null, newer));
+        restart();
+        assertThat(found).containsOnlyKeys("session/hub").containsEntry("session/hub", TWO);
+
+        store.put("session/hub", new byte[4000]);
+
+        assertThat(store.get("session/hub")).hasSize(4000);
+    }
+
+    @Test
     void aValueThatACrashLeftBehindIsDeletedWithItsSuccessor() {
         store.put("a", ONE);
         MessageRef newer = StoredRecord.encode("a", TWO, 1, 0);

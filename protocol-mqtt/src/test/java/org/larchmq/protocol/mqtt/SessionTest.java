@@ -352,4 +352,24 @@ class SessionTest extends MqttFixture {
                 .as("bytes in the log, with a record of 15 kB")
                 .isLessThan(200_000);
     }
+
+    @Test
+    void aHubThatAwaitsEachAnswerDoesNotRewriteItsRecord() {
+        MqttTestClient hub = resume();
+        String prefix = name + "/" + "x".repeat(500);
+        hub.expectSuccess(
+                MqttTestPacket.Type.SUBACK,
+                hub.writeSubscribe(
+                        IntStream.range(100, 200).mapToObj(i -> prefix + i).toList(), 1));
+        long before = broker.logPosition();
+        for (int i = 0; i < 20; i++) hub.subscribe(name + "/" + i, 1);
+        for (int i = 100; i < 110; i++) hub.subscribe(prefix + i, 1);
+        for (int i = 100; i < 110; i++) hub.unsubscribe(prefix + i);
+        assertThat(broker.logPosition() - before)
+                .as("bytes in the log, with a record of 54 kB")
+                .isLessThan(400_000);
+        var filters = sessions().get(0).filters();
+        restart();
+        assertThat(sessions().get(0).filters()).hasSize(110).isEqualTo(filters);
+    }
 }
