@@ -86,7 +86,7 @@ final class ShardedSends {
         String text = shards.call().get(TransferOperations.LINES);
         if (!shards.call().get(TransferOperations.UPLOAD).isEmpty()) return shards.ask(Routes.MAIN, Map.of());
         List<ImportedMessage> messages = TransferOperations.parse(text, false);
-        TransferOperations.checkSessionsAreTrusted(shards.call(), messages);
+        ImportedBacklogs.check(shards.call(), messages);
         List<String> owners = messages.stream()
                 .map(message -> owner(shards.routes(), message))
                 .toList();

@@ -18,8 +18,6 @@ import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.session.Views.SubscriptionId;
-import org.larchmq.message.Names;
-import org.larchmq.protocol.mqtt.message.TopicFilter;
 import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
@@ -188,24 +186,8 @@ public final class TransferOperations {
         if (part.length > 0)
             return call.change(
                     changes -> changes.importPart(upload, call.get(OFFSET).intValue(), part));
-        checkSessionsAreTrusted(call, messages);
+        ImportedBacklogs.check(call, messages);
         return call.change(changes -> changes.importMessages(messages, upload, call.isDryRun()));
-    }
-
-    /** A line does not tell whose backlog it is, and its client id may have passed to another user. */
-    static void checkSessionsAreTrusted(Call call, List<ImportedMessage> messages) {
-        if (call.get(TRUST_CLIENT_IDS)) return;
-        for (ImportedMessage message : messages) {
-            for (ImportedMessage.SubscriptionRef named : message.subscriptions()) {
-                if (!named.name().startsWith(Names.MQTT_SUBSCRIPTION_PREFIX)
-                        || named.name().startsWith(Names.MQTT_SUBSCRIPTION_PREFIX + TopicFilter.SHARED_PREFIX))
-                    continue;
-                throw AdminError.BAD_REQUEST.because(
-                        "the subscription '" + named.name()
-                                + "' belongs to an MQTT session, which may now be another user's; nothing of this batch was imported",
-                        "use this release's 'larchmq import', which compares the users, or set 'trustClientIds'");
-            }
-        }
     }
 
     static List<ImportedMessage> parse(String text, boolean isBodyUploaded) {

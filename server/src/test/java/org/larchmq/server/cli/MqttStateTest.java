@@ -265,6 +265,33 @@ class MqttStateTest {
     }
 
     @Test
+    void theOperationAcceptsABacklogUnlessItsClientIdHasASession() throws Exception {
+        String complete = directory.resolve("complete.jsonl").toString();
+        try (var source = new AdministeredBroker(directory.resolve("source"), MQTT).start()) {
+            leaveBacklog(source);
+            ok(source, "export", "--complete", "--file=" + complete);
+        }
+        try (var broker = AdministeredBroker.leader(directory.resolve("main"));
+                var other = broker.shard("b", directory.resolve("b"))) {
+            awaitTwoShards(broker);
+            ok(broker, "placement", "set", "heat", "--shards=b");
+            ok(other, "import", complete);
+            String name = (String) broker.items("subscription list").get(0).get("name");
+            Path file = directory.resolve("plain.jsonl");
+            ok(broker, "export", "--file=" + file);
+            String lines = Files.readString(file);
+            for (String clientId : List.of("pane", "panel2")) {
+                ok(broker, "subscription", "create", "topic://heat", name, "--client", clientId);
+                String renamed = lines.replace("\"panel\"", '"' + clientId + '"');
+                assertThat(broker.call("message import", "lines", renamed)).containsEntry("imported", 5L);
+                assertThatThrownBy(() -> broker.call("message import", "lines", renamed + lines))
+                        .hasMessageContaining("'panel'");
+            }
+            assertThat(broker.items("subscription list")).extracting("lag").containsExactly(5L, 5L, 5L);
+        }
+    }
+
+    @Test
     void aBacklogDoesNotJoinTheSessionOfAnotherUser() throws Exception {
         String complete = directory.resolve("complete.jsonl").toString();
         String plain = directory.resolve("plain.jsonl").toString();
@@ -278,12 +305,15 @@ class MqttStateTest {
         }
         Path data = directory.resolve("target");
         try (var target = new AdministeredBroker(data, MQTT).start()) {
-            target.addUser("bob", "admin");
+            var bob = target.addUser("bob", "admin");
             var login = MqttTestClient.v5("panel").persistent().user("bob", target.password);
             try (var panel = MqttTestClient.connect(target.protocolPort("mqtt.port"), login)) {
                 panel.subscribe("heat", 1);
                 panel.disconnect();
             }
+            assertThat(bob.call("message import", Map.of("lines", Files.readString(Path.of(plain)), "dryRun", true)))
+                    .as("into the caller's own session")
+                    .containsEntry("imported", 5L);
         }
         try (var off = new AdministeredBroker(data).start()) {
             assertThat(off.larchmq("import", complete).err())
