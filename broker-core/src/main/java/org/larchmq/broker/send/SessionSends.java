@@ -69,7 +69,7 @@ public final class SessionSends {
                 || !message.isPersistent() && destination.logsAllMessages();
         // A duplicate also waits for the commit: its original may not be durable yet.
         boolean survives = id != null || message.isPersistent() && (mustBeLogged || state.isLogged(destination));
-        if (!mustBeLogged && !survives && isKeptInMemory(destination, message)) {
+        if (!mustBeLogged && !survives && !isLoggedForOrder(destination) && isKeptInMemory(destination, message)) {
             output.confirmed(sendSequence);
             cycle.schedule();
             return;
@@ -87,7 +87,7 @@ public final class SessionSends {
         if (!survives) markConfirmedEarly(destination);
         if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
-        else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
+        else output.confirmed(sendSequence); // a crash loses it: it is in the log only for order or for want of memory
         cycle.schedule();
     }
 
@@ -105,6 +105,14 @@ public final class SessionSends {
         return destination.isTopic()
                 && !destination.mayWant(message, client.publisher())
                 && !state.patterns().anyMatching(destination, pattern -> pattern.mayWant(message, client.publisher()));
+    }
+
+    /** On a full disk, non-persistent messages still flow through memory. */
+    private boolean isLoggedForOrder(Destination destination) {
+        return destination.isTopic()
+                && (destination.ordersAcrossDeliveryModes()
+                        || state.patterns().anyMatching(destination, Destination::ordersAcrossDeliveryModes))
+                && admission.hasRoom();
     }
 
     private boolean isKeptInMemory(Destination destination, MessageRef message) {

@@ -44,6 +44,7 @@ public final class Destination {
     private final Earnings.Account earned = new Earnings.Account();
     private int durableSubscriptions;
     private int noLocalSubscriptions;
+    private int orderingSubscriptions;
     private int delayedMessages;
     private Retention retention; // null without retention
 
@@ -233,6 +234,7 @@ public final class Destination {
         subscriptions.add(subscription);
         if (subscription.isDurable()) durableSubscriptions++;
         if (subscription.terms().noLocal()) noLocalSubscriptions++;
+        if (subscription.ordersAcrossDeliveryModes()) orderingSubscriptions++;
     }
 
     void remove(Subscription subscription) {
@@ -240,11 +242,17 @@ public final class Destination {
         for (Lane lane : lanes) if (lane != null) lane.forget(subscription);
         if (subscription.isDurable()) durableSubscriptions--;
         if (subscription.terms().noLocal()) noLocalSubscriptions--;
+        if (subscription.ordersAcrossDeliveryModes()) orderingSubscriptions--;
     }
 
     /** Whether somebody will have its messages after a restart. */
     public boolean hasDurableSubscriptions() {
         return durableSubscriptions > 0 || retention != null;
+    }
+
+    /** Whether any subscription {@linkplain Subscription#ordersAcrossDeliveryModes does}. */
+    public boolean ordersAcrossDeliveryModes() {
+        return orderingSubscriptions > 0;
     }
 
     /** Whether a subscription wants to know who published. */

@@ -68,6 +68,14 @@ public final class Subscription {
         return has(SubscriptionPolicy.BOUNDED);
     }
 
+    /**
+     * Whether its non-persistent messages go through the log. A graceful stop would append them from memory behind later persistent
+     * ones, which it cannot move atomically. The members of a shared subscription see no common order.
+     */
+    public boolean ordersAcrossDeliveryModes() {
+        return durable && !terms.shared() && has(SubscriptionPolicy.ORDERS_ACROSS_DELIVERY_MODES);
+    }
+
     /** For a subscription without a name, which ends with its consumer. */
     public void policies(Set<SubscriptionPolicy> ofItsClient) {
         policies = ofItsClient;

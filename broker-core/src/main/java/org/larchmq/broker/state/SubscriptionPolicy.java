@@ -23,6 +23,9 @@ public enum SubscriptionPolicy {
     /** Its consumer is routinely away, so its bounded backlog is not reported as lag meanwhile. */
     EXPECTS_ABSENCE,
 
+    /** See {@link Subscription#ordersAcrossDeliveryModes}. */
+    ORDERS_ACROSS_DELIVERY_MODES,
+
     /** Listings show its client ID even if it has no name. */
     LISTED_BY_CLIENT_ID;
 
@@ -30,6 +33,11 @@ public enum SubscriptionPolicy {
             Collections.unmodifiableSet(EnumSet.noneOf(SubscriptionPolicy.class));
 
     /** The policies of a subscription that a protocol manages as part of a client's session. */
-    public static final Set<SubscriptionPolicy> MANAGED = Collections.unmodifiableSet(
-            EnumSet.of(BOUNDED, KEEPS_IN_FLIGHT, DISCONNECT_COUNTS_NO_ATTEMPT, EXPECTS_ABSENCE, LISTED_BY_CLIENT_ID));
+    public static final Set<SubscriptionPolicy> MANAGED = Collections.unmodifiableSet(EnumSet.of(
+            BOUNDED,
+            KEEPS_IN_FLIGHT,
+            DISCONNECT_COUNTS_NO_ATTEMPT,
+            EXPECTS_ABSENCE,
+            ORDERS_ACROSS_DELIVERY_MODES,
+            LISTED_BY_CLIENT_ID));
 }

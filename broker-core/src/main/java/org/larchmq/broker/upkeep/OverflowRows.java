@@ -74,10 +74,17 @@ final class OverflowRows {
     private long nextWanted(long queueOffset) {
         long first = end;
         for (Subscription subscription : destination.subscriptions()) {
-            if (!subscription.isDurable()) continue;
+            if (!subscription.isDurable() || keepsItsRows(subscription)) continue;
             first = Math.min(first, subscription.logged(lane.priority()).firstUnsettledFrom(queueOffset));
         }
         return first;
+    }
+
+    /** The messages that other subscriptions have in memory must not reorder its backlog. */
+    private boolean keepsItsRows(Subscription subscription) {
+        return subscription.ordersAcrossDeliveryModes()
+                && subscription.inMemory(lane.priority()).firstUnsettledFrom(0)
+                        >= lane.inMemory().endOffset();
     }
 
     /** Adds a consume queue entry for a message that is already in the log, and returns its offset. */
@@ -116,7 +123,7 @@ final class OverflowRows {
         boolean settled = cursor.isSettled(offset);
         boolean delivered = cursor.deliveryCount(offset) > 1;
         int attempts = cursor.attempts(offset);
-        if (settled) {
+        if (settled || keepsItsRows(subscription)) {
             Settled.appendTo(journal, subscription.id(), lane.priority(), OffsetRanges.of(place));
             return;
         }

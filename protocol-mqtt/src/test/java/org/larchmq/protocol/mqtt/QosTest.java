@@ -186,4 +186,28 @@ class QosTest extends MqttFixture {
             assertThat(panel.take().text() + panel.take().text()).isEqualTo("12");
         }
     }
+
+    @Test
+    void aGracefulRestartKeepsTheOrderAcrossQosLevels() {
+        MqttTestClient member = connect(v5(name + "member").persistent());
+        member.subscribe("$share/group/" + name, 1);
+        member.disconnect();
+        publisher().publish(name, "waits in memory for the group", 0);
+        publisher().ping();
+        MqttTestClient absent = resume();
+        absent.subscribe(name, 2);
+        absent.disconnect();
+        var wildcard = v5(name + "wildcard").persistent();
+        absent = connect(wildcard);
+        absent.subscribe(name + "other/#", 1);
+        absent.disconnect();
+        for (String topic : List.of(name, name + "other/door")) {
+            for (int i = 0; i < 6; i++) publisher().publish(topic, "" + i, i % 3);
+        }
+        restart();
+        for (MqttTestClient client : List.of(resume(), connect(wildcard))) {
+            assertThat(IntStream.range(0, 6).mapToObj(i -> client.take().text()))
+                    .containsExactly("0", "1", "2", "3", "4", "5");
+        }
+    }
 }
