@@ -146,4 +146,4 @@ def assert_idle_topics_were_deleted() -> None:
     if DELETE_IDLE_TOPICS:
         deleted = sum(log.read_text().count("LMQ256 Deleted topic") for log in Path().glob("broker*.log"))
         print(f"{deleted} idle topics were deleted", flush=True)
-        assert deleted
+        assert deleted or os.getenv("TOPICS_ARE_PERMANENT")

@@ -147,11 +147,11 @@ public final class Fill {
         count.addAndGet(BATCH);
     }
 
-    /** A transaction reports a refusal only at its commit. The twelfth exceeds what one user may have open. */
+    /** A transaction reports a refusal only at its commit. A million messages may be open. */
     private void stage(int number) {
         JMSContext context = connect(JMSContext.SESSION_TRANSACTED);
         for (int i = 0; i < 50_000; i++) counted(context).createProducer().send(context.createQueue(kind), new byte[100]);
-        if (number < 11) return;
+        if (number < 22) return;
         context.commit();
         refusal.set("never refused");
     }
