@@ -109,7 +109,7 @@ class LauncherOptionsTest {
         assertThat(launch(home, "overview", Map.of(), 0)).doesNotContain("-Xmx");
         write(home, "proc/1/cmdline", broker);
         write(home, "proc/1/cgroup", membership + "\n");
-        assertThat(launch(home, "overview", Map.of(), 0).lines()).contains("-Xmx48m");
+        assertThat(launch(home, "overview", Map.of(), 0).lines()).contains("-Xmx48m", "-Dlarchmq.besideBroker=true");
     }
 
     @Test

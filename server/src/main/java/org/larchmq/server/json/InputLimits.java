@@ -13,7 +13,7 @@ public final class InputLimits {
 
     /** Says how to raise a limit that depends on the heap. */
     public static final String RAISE_HEAP =
-            "raise -Xmx, in LARCHMQ_JAVA_OPTS for a broker and in JDK_JAVA_OPTIONS for other commands";
+            heapRemedy("raise -Xmx, in LARCHMQ_JAVA_OPTS for a broker and in JDK_JAVA_OPTIONS for other commands");
 
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
@@ -26,6 +26,13 @@ public final class InputLimits {
     static final long MAX_JSON_TOKENS = Math.max(200_000, HEAP_BYTES / 256);
 
     private InputLimits() {}
+
+    /** Returns the given advice to raise the heap, unless following it could get a broker in the same container killed. */
+    public static String heapRemedy(String raise) {
+        return Boolean.getBoolean("larchmq.besideBroker")
+                ? "run this command outside the broker's container, whose memory it shares (see 'larchmq context add')"
+                : raise;
+    }
 
     /** Input that is well-formed as far as it was read, but exceeds the limit that the message names. */
     public static final class ExceededException extends IllegalArgumentException {

@@ -24,6 +24,7 @@ import org.h2.message.DbException;
 import org.h2.util.HasSQL;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.json.JsonPath;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.process.AdminClient;
@@ -39,7 +40,7 @@ public final class MessageQuery {
             "the type JAVA_OBJECT (also written OBJECT or OTHER) is not allowed, because messages are never deserialized";
     private static final String OUT_OF_MEMORY = "out of memory: the limit is the heap of "
             + (Runtime.getRuntime().maxMemory() >> 20)
-            + " MiB; narrow the query, or raise the limit, as in JDK_JAVA_OPTIONS=-Xmx4g";
+            + " MiB; narrow the query, or " + InputLimits.heapRemedy("raise the limit, as in JDK_JAVA_OPTIONS=-Xmx4g");
 
     private static final String JSON_HINT = ". JSON_VALUE(text, path) returns any part of a document as text;"
             + " for a number, write CAST(JSON_VALUE(body, '$.price') AS DECIMAL(20, 2))";

@@ -97,8 +97,10 @@ final class FileEntries implements LineFile.Visitor {
                 minBytes / 2 > maxMessageBytes
                         ? line + " exceeds limits.maxMessage (" + Units.size(maxMessageBytes) + ")"
                         : line + " exceeds the limit of " + Words.size(InputLimits.MAX_LINE_BYTES)
-                                + " for this heap; set JDK_JAVA_OPTIONS=-Xmx" + (1 + (minBytes * 13 >> 30))
-                                + "g, and check that limits.maxMessage (" + Units.size(maxMessageBytes)
+                                + " for this heap; "
+                                + InputLimits.heapRemedy(
+                                        "set JDK_JAVA_OPTIONS=-Xmx" + (1 + (minBytes * 13 >> 30)) + "g")
+                                + ", and check that limits.maxMessage (" + Units.size(maxMessageBytes)
                                 + ") is enough");
     }
 
