@@ -222,8 +222,9 @@ public final class SessionGuard {
 
     // ---- sending
 
-    public boolean usesCredit() {
-        return client.usesCredit();
+    /** Whether the broker has accepted its messages in advance: through credit, or because it sends them itself, such as wills. */
+    public boolean hasPromisedSends() {
+        return client.usesCredit() || client.caller().isInternal();
     }
 
     public SessionStamps stamps() {

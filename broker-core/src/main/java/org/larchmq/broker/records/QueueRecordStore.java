@@ -16,7 +16,6 @@ import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.send.RetainingSends;
 import org.larchmq.broker.session.RecordStore;
 import org.larchmq.broker.session.Retainer;
-import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
@@ -34,9 +33,6 @@ public final class QueueRecordStore implements RecordStore, RetainingSends.Recor
     private static final Logger LOG = LoggerFactory.getLogger(QueueRecordStore.class);
 
     private static final int BYTES_PER_STEP = 1 << 20;
-
-    /** Consumers need such records, so a full heap does not refuse them. */
-    private static final int SMALL_RECORD_BYTES = 1024;
 
     private static final int MIN_BYTES_PER_RECORD = 1024;
     private static final int ENTRY_OVERHEAD_BYTES = 2048;
@@ -184,15 +180,14 @@ public final class QueueRecordStore implements RecordStore, RetainingSends.Recor
     @Override
     public void checkPut(String key, int valueBytes) {
         checkLimits(key, valueBytes);
-        shard.heap().checkBelow(index.offsetOf(key) == null ? HeapLimit.Level.NEARLY_FULL : HeapLimit.Level.FULL);
+
         if (!shard.log().acceptsMessages()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
     }
 
     @Override
     public void put(String key, byte[] value) {
         checkLimits(key, value.length);
-        if (value.length > SMALL_RECORD_BYTES && index.offsetOf(key) == null)
-            shard.heap().checkBelow(HeapLimit.Level.FULL);
+
         CommitLog log = shard.log();
         long keptBytes = Math.min(log.reservedBytes() / 2, MAX_KEPT_RESERVE_BYTES);
         if (!log.acceptsMessages() && log.usableBytes() - value.length < keptBytes)

@@ -154,8 +154,7 @@ public final class Admission {
         if (hasReadOnly && policy.of(destination, DestinationSettings.READ_ONLY))
             return new Answer.Refused(
                     ErrorCode.AUTHORIZATION, destination + " is read-only; an operator can set its readOnly to false");
-        // credit is a promise; it is withheld instead
-        if (shard.heap().isFull() && !destinations.guard().usesCredit())
+        if (shard.heap().isFull() && !destinations.guard().hasPromisedSends())
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, shard.heap().refusal());
         Answer.Refused refused = admitNew(destination, message, message.deliveryTimeMillis() > 0);
         if (refused == null && ids.isRelayed(message)) refused = checkMaySendToOrigin(destinations, message);

@@ -106,7 +106,6 @@ public final class Destinations {
         if (TemporaryDestinations.isReserved(name)) throw noTemporary(name);
         checkCreatesOnFirstUse(DestinationKind.TOPIC, name);
         onDemandTopics.makeRoom();
-        settings.limits().heap().checkBelow(HeapLimit.Level.NEARLY_FULL);
     }
 
     /** Returns a topic, and creates a missing one on demand, whatever the limits. */

@@ -12,6 +12,7 @@ import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.edge.Endpoint;
@@ -121,6 +122,10 @@ public final class Leadership {
                     }
                     opened.accept(session);
                 }));
+    }
+
+    public HeapLimit heap() {
+        return endpoint.heap();
     }
 
     private static ProtocolException notAdmitted(Caller recorded) {

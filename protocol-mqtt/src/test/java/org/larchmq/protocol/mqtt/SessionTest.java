@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.MqttTerms;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -304,6 +305,24 @@ class SessionTest extends MqttFixture {
         restart();
         connect(v311(name));
         assertThat(takeAll(subscriber(name))).isEmpty();
+    }
+
+    @Test
+    void aFullHeapRefusesLargeWillsButPublishesThoseThatFillIt(@TempDir Path directory) {
+        var heap = new HeapLimit(1L << 30, HeapLimit.DEFAULT_PERCENT);
+        var settings = MqttTestBroker.settings(directory);
+        var will = message("gone/" + name, "x".repeat(2_000), 1).retained();
+        try (var full = new MqttTestBroker(settings.with(settings.limits().with(heap)), MqttSettings.DEFAULT);
+                var watcher = MqttTestClient.connect(full.port(), v5("watcher"))) {
+            watcher.subscribe("gone/#", 1);
+            var device = MqttTestClient.connect(full.port(), v5(name).will(will));
+            heap.update(heap.heapBytes());
+            assertThatThrownBy(
+                            () -> MqttTestClient.connect(full.port(), v5("late").will(will)))
+                    .hasMessageContaining("limits.maxHeapPercent");
+            device.close();
+            assertThat(watcher.take().text()).hasSize(2_000);
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.message.ErrorCode;
 
 /** The will of one client id, if any, with its record and the time at which it is published. */
@@ -11,6 +12,9 @@ import org.larchmq.message.ErrorCode;
 final class PendingWill {
     /** With the back-off, these take about an hour. */
     private static final int MAX_ATTEMPTS = 130;
+
+    /** Subscribers with such a will may connect to a broker whose heap is full, because they are the remedy. */
+    private static final int SMALL_WILL_BYTES = 1024;
 
     private final Services services;
     private final String clientId;
@@ -34,9 +38,14 @@ final class PendingWill {
 
     /** Replaces or discards the will, while the client is connected. */
     void set(@Nullable Will next) {
-        if (next != null) services.store().put(Records.WILL + clientId, next.encode());
+        if (next != null) store(next.encode());
         else if (will != null) services.store().delete(Records.WILL + clientId);
         reset(next);
+    }
+
+    private void store(byte[] encoded) {
+        if (encoded.length > SMALL_WILL_BYTES) services.leadership().heap().checkBelow(HeapLimit.Level.NEARLY_FULL);
+        services.store().put(Records.WILL + clientId, encoded);
     }
 
     private void reset(@Nullable Will next) {
