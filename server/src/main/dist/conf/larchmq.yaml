@@ -398,7 +398,7 @@ destinations:
   # names: literal
 
 security:
-  ## Allows anonymous access. A client that sends a user name is always authenticated.
+  ## Allows anonymous access. A user name is authenticated, but MQTT ignores one without a password.
   # anonymous: true
 
   ## File of users, roles and permissions, relative to the data directory. Changes take effect within

@@ -21,13 +21,23 @@ public final class OwnClientIds {
         else if (caller.identity().source() == Identity.Source.CA) checkDevice(access, caller, clientId);
     }
 
+    /**
+     * Like {@link #check}, for a client that leaves its ID to the broker. A device is not assigned its name, because the clean start of
+     * such a connection would discard the device's persistent session.
+     */
+    public static void checkAssignable(Access access, Caller caller) {
+        if (access != Access.UNRESTRICTED && caller.identity().source() == Identity.Source.CA)
+            checkDevice(access, caller, "");
+    }
+
     private static void checkDevice(Access access, Caller caller, String clientId) {
         if (clientId.equals(caller.user()) || !access.rules().expectsUserAsClientId(caller.identity())) return;
         access.audit().record(AuditEvent.refused(caller, "client-id", clientId, "not the name in the certificate"));
         throw new ProtocolException(
                 ErrorCode.INVALID_CLIENT_ID,
-                caller.who() + " may not use the client id '" + clientId
-                        + "', because its role has a pattern with ${clientid}; use the id '" + caller.user()
+                caller.who() + " may not use "
+                        + (clientId.isEmpty() ? "an empty client id" : "the client id '" + clientId + "'")
+                        + ", because its role has a pattern with ${clientid}; use the id '" + caller.user()
                         + "', or have the pattern changed to ${user}");
     }
 

@@ -37,6 +37,9 @@ public final class Authentication {
     public static final String INVALID_TOKEN =
             "the access token is not accepted; an administrator can find out why with `larchmq login test`";
 
+    public static final String CERTIFICATE_REMEDY =
+            "give a user and a password, or check tls.userFromSubject and admit the certificate with `larchmq role bind ROLE ca:SUBJECT` or `larchmq user add`";
+
     private static final String NO_DIRECTORY =
             "the user name or password is invalid, or belongs to an LDAP user, whom this broker cannot check; check both, or ask an administrator to run `larchmq check bindings`";
 
@@ -249,8 +252,7 @@ public final class Authentication {
             return caller.who() + " failed authentication: invalid user name or password; check both, or " + remedy;
         if (origin.certificate() == null)
             return "authentication is required: anonymous access is disabled; give a user and a password";
-        return "authentication failed: the client certificate maps to no user; give a user and a password,"
-                + " or check tls.userFromSubject, `larchmq user list` and `larchmq check bindings`";
+        return "authentication failed: the client certificate maps to no user; " + CERTIFICATE_REMEDY;
     }
 
     private void accept(String how) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Identity;
+import org.larchmq.broker.access.OwnClientIds;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ErrorCode;
@@ -95,7 +96,13 @@ final class Handshake implements Claimant {
             throw denied(
                     "connect",
                     clientId,
-                    " has no permissions; log in, or have an administrator run `larchmq permission grant`");
+                    who.user().isEmpty() && connection.route().origin().certificate() != null
+                            ? " has no permissions, and its certificate maps to no user; "
+                                    + Authentication.CERTIFICATE_REMEDY
+                            : " has no permissions; log in, or have an administrator run `larchmq permission grant`");
+        if (connect.clientId().isEmpty())
+            OwnClientIds.checkAssignable(
+                    connection.endpoint().logins().authenticator().access(), who);
         if (will != null && isDropped(will.topic(), who.withClientId(clientId))) will = null;
         if (will != null) {
             Leadership leadership = service.services().leadership();

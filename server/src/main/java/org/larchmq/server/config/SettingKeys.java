@@ -404,7 +404,7 @@ public final class SettingKeys {
             "security.anonymous",
             SWITCH,
             true,
-            "Allows anonymous access. A client that sends a user name is always authenticated.");
+            "Allows anonymous access. A user name is authenticated, but MQTT ignores one without a password.");
     static final SettingKey USERS_FILE = auto(
             "security.usersFile",
             TEXT,

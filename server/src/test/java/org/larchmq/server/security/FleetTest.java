@@ -304,4 +304,28 @@ class FleetTest {
             assertThat(device.awaitClosed().toString()).contains("is blocked");
         }
     }
+
+    @Test
+    void aDeviceWithoutAClientIdIsToldWhichOneToUse() {
+        assertThatThrownBy(() -> connect(main, DEVICES.issue("door10"), v5("")))
+                .hasMessageContainingAll("empty client id", "use the id 'door10'");
+    }
+
+    @Test
+    void aDeviceThatIsTakenAsAnonymousIsToldToHaveItsCaBound() throws Exception {
+        String[] open = Stream.of(settings)
+                .filter(each -> !each.startsWith("security.anonymous"))
+                .toArray(String[]::new);
+        try (var broker = new AdministeredBroker(directory.resolve("open"), open).start()) {
+            broker.call("permission revoke", "role", "loopback", "permissions", "all", "pattern", "#");
+            broker.call("role add", "role", "device");
+            broker.call("permission grant", "role", "device", "permissions", "all", "pattern", "${user}.#");
+            assertThatThrownBy(() -> connect(broker, DEVICES.issue("lamp"), v5("lamp")))
+                    .hasMessageContaining("role bind");
+            broker.call("role bind", "role", "device", "group", BINDING);
+            try (var device = connect(broker, DEVICES.issue("lamp"), v5("lamp"))) {
+                device.publish("lamp/state", "on", 1);
+            }
+        }
+    }
 }

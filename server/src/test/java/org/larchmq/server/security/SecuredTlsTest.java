@@ -129,7 +129,8 @@ class SecuredTlsTest {
                 .hasMessageContaining("invalid user name or password");
         assertThatThrownBy(() -> connect(showing(1)))
                 .hasMessage("authentication failed: the client certificate maps to no user; give a user and a password,"
-                        + " or check tls.userFromSubject and `larchmq user list`");
+                        + " or check tls.userFromSubject and admit the certificate with"
+                        + " `larchmq role bind ROLE ca:SUBJECT` or `larchmq user add`");
     }
 
     @Test
