@@ -1,6 +1,7 @@
 package org.larchmq.message;
 
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** Whether a sender wants a message to become its topic's retained value. */
@@ -9,6 +10,8 @@ public enum RetainRequest {
     NONE,
     /** By {@link #CLASSIC_PROPERTY}, which is an ordinary property for a broker that retains nothing. */
     IF_ENABLED,
+    /** {@link #CLASSIC_PROPERTY} is neither true nor clearly false. A broker that retains messages refuses the send. */
+    INVALID,
     /** By {@link #PROPERTY}. */
     REQUIRED;
 
@@ -44,9 +47,21 @@ public enum RetainRequest {
             in.skip(nameBytes);
             if (DeduplicationId.isAfter(in, PROPERTY, nameBytes)) return isTrue(in) ? REQUIRED : NONE;
             if (!DeduplicationId.isAfter(in, CLASSIC_PROPERTY, nameBytes)) Values.skip(in);
-            else if (isTrue(in)) found = IF_ENABLED;
+            else found = ofClassic(String.valueOf(Values.read(in)));
         }
         return found;
+    }
+
+    private static RetainRequest ofClassic(String value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "true" -> IF_ENABLED;
+            case "false", "0", "no", "null", "" -> NONE;
+            default -> INVALID;
+        };
+    }
+
+    public boolean retains() {
+        return this == IF_ENABLED || this == REQUIRED;
     }
 
     private static boolean isTrue(ByteReader in) {

@@ -64,6 +64,34 @@ public final class SpellingHints {
             throw new IllegalArgumentException(hintForGrant(typed).orElseThrow());
     }
 
+    /** The reverse of {@link #hintFor}: a remedy for the broker's spelling where an MQTT filter is expected. */
+    public static Optional<String> hintForMqttFilter(String typed) {
+        String name = withoutKind(typed);
+        boolean usesDots =
+                name.contains("/") ? hasOnlyInnerSlashes(name) : name.contains(".") || Wildcards.isPattern(name);
+        String meant = usesDots
+                ? Wildcards.words(name).stream().map(SpellingHints::levelOf).collect(Collectors.joining("/"))
+                : name;
+        return meant.equals(typed)
+                ? Optional.empty()
+                : Optional.of("'" + typed
+                        + "' is taken as an MQTT filter; if it is the broker's name or pattern, write '" + meant + "'");
+    }
+
+    private static String levelOf(String word) {
+        return switch (word) {
+            case Wildcards.ONE_WORD, "+" -> "+";
+            case Wildcards.ONE_OR_MORE -> "+/#";
+            case Wildcards.ZERO_OR_MORE -> "#";
+            default -> SlashSpelling.toTopic(word);
+        };
+    }
+
+    /** Whether a subscription to this name would have no wildcard, although the name is spelled like an MQTT filter. */
+    public static boolean isLiteralFilter(String name) {
+        return !Wildcards.isPattern(name) && patternOf(name).isPresent();
+    }
+
     /** Returns the address for a bare name in either spelling that is known to be meant for MQTT. */
     public static String mqttAddressOf(String name) {
         return respell(name).orElse(TOPIC + name);

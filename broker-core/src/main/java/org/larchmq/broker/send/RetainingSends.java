@@ -64,7 +64,7 @@ public final class RetainingSends {
         if (destination.kind() != DestinationKind.TOPIC || destination.isGroupTopic()) return false;
         RetainRequest request = RetainRequest.of(message, in);
         return request == RetainRequest.REQUIRED
-                || (request == RetainRequest.IF_ENABLED
+                || (request != RetainRequest.NONE
                         && records.hasRetainer()
                         && shard.journal().supports(FeatureLevel.V4));
     }
@@ -78,6 +78,10 @@ public final class RetainingSends {
     /** Returns null if the message is admitted. */
     Answer.@Nullable Refused admit(Destination topic, MessageRef message, boolean isScheduled) {
         if (!isRequested(topic, message)) return null;
+        if (RetainRequest.of(message, in) == RetainRequest.INVALID)
+            return new Answer.Refused(
+                    ErrorCode.UNSUPPORTED,
+                    RetainRequest.CLASSIC_PROPERTY + " has an unknown value; write true or false");
         if (isScheduled)
             return new Answer.Refused(
                     ErrorCode.UNSUPPORTED, "a retained message cannot be scheduled; send it without a delay");

@@ -1,6 +1,8 @@
 package org.larchmq.protocol.mqtt;
 
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.MessageBodies;
@@ -8,6 +10,7 @@ import org.larchmq.broker.session.Retainer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.mqtt.message.OutboundMessage;
 import org.larchmq.protocol.mqtt.message.Publication;
@@ -17,10 +20,16 @@ import org.larchmq.protocol.mqtt.retained.RetainedMessages;
 import org.larchmq.protocol.mqtt.session.Services;
 import org.larchmq.protocol.session.DeliveryBody;
 import org.larchmq.routing.Routes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes the retained message of a producer that asks for one with a property, as those of other protocols must. */
 @NullMarked
 final class ProducerRetainer implements Retainer {
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerRetainer.class);
+    private static final int MAX_WARNINGS = 100;
+
+    private final Set<String> warned = new HashSet<>();
     private final Services services;
     private final int maxPayloadBytes;
 
@@ -48,6 +57,7 @@ final class ProducerRetainer implements Retainer {
         if (!Topics.target(topic).name().equals(name))
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION, "MQTT cannot name the topic '" + name + "'; use another one");
+        warnOfSlashes(name, topic);
         var reader = new MessageReader(message, null);
         loadBody(message, reader);
         long nowMillis = services.leadership().timeMillis();
@@ -68,6 +78,15 @@ final class ProducerRetainer implements Retainer {
                 sentMillis);
         return services.retained()
                 .prepare(topic, retained.sentBy(reader.sender()).encode(), reader.expirationMillis());
+    }
+
+    /** Only warns, because an MQTT topic may have dots. */
+    private void warnOfSlashes(String name, String topic) {
+        if (!name.contains("/") || warned.size() >= MAX_WARNINGS || warned.contains(name)) return;
+        SpellingHints.hintFor(name).ifPresent(hint -> {
+            warned.add(name);
+            LOG.warn("LMQ909 A producer retains a message for the MQTT topic '{}': {}", topic, hint);
+        });
     }
 
     private void loadBody(MessageRef message, MessageReader reader) {

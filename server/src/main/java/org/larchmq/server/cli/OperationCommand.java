@@ -6,8 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.larchmq.message.Instants;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Check;
 import org.larchmq.server.operation.Operation;
@@ -147,12 +149,24 @@ final class OperationCommand implements Callable<Integer> {
         Map<String, Object> arguments = new LinkedHashMap<>(fixed);
         parameters.forEach((name, argument) -> arguments.compute(name, (same, none) -> argument.getValue()));
         resolveLocalTimes(arguments);
+        spellingHint(arguments).ifPresent(hint -> spec.commandLine().getErr().println("larchmq: warning: " + hint));
         try {
             return run(new Exchange(target.client(), spec.commandLine(), output), arguments);
         } catch (IOException | AdminException | CommandException e) {
             if (isCheck()) throw new CommandException(Check.Status.CRITICAL.ordinal(), e.getMessage(), e);
             throw e;
         }
+    }
+
+    /** A filter in the wrong spelling selects nothing, and a listing has no field in which the broker could say so. */
+    private Optional<String> spellingHint(Map<String, Object> arguments) {
+        if (operation.name().startsWith("mqtt retained") && arguments.get("filter") instanceof String filter)
+            return SpellingHints.hintForMqttFilter(filter);
+        boolean isFiltered =
+                operation.effect() == Operation.Effect.READS && parameters.get("destination") instanceof OptionSpec;
+        return isFiltered && arguments.get("destination") instanceof String typed
+                ? SpellingHints.hintFor(typed)
+                : Optional.empty();
     }
 
     /** A time without an offset is in the user's time zone, which may differ from the broker's. */

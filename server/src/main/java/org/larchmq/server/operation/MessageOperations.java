@@ -31,11 +31,13 @@ import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.server.jsonl.ReplyAddress;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.operation.MessageView.MessageDetails;
 
 /** Operations that look at messages, or send one. */
@@ -275,8 +277,16 @@ public final class MessageOperations {
     private static Outcome send(Call call) {
         Address to = call.get(DESTINATION);
         MessageRef message = message(call);
-        call.change(changes ->
-                changes.send(to.isTopic(), to.name(), message, call.caller().user()));
+        try {
+            call.change(changes ->
+                    changes.send(to.isTopic(), to.name(), message, call.caller().user()));
+        } catch (AdminException | ProtocolException e) {
+            AdminException failure = AdminException.of(e);
+            if (failure.error() != AdminError.NOT_FOUND) throw e;
+            throw AdminError.NOT_FOUND.because(
+                    failure.problem().message(),
+                    failure.problem().remedy() + ", or create it with 'larchmq destination create'");
+        }
         String id = MessageLayout.messageId(message.producerId(), message.sequence());
         String due = call.get(DELAY).isZero() ? "" : ", due at " + Instant.ofEpochMilli(message.deliveryTimeMillis());
         return Outcome.of("Sent " + id + " to " + to + due, 1);

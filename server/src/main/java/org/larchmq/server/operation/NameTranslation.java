@@ -95,7 +95,8 @@ public final class NameTranslation {
 
     /** Adds a warning to an outcome if the call names a destination in what may be MQTT's spelling. */
     static Object withSpellingHint(Call call, Object result) {
-        if (!(result instanceof Outcome outcome)) return result;
+        // a deletion has found what it names, and a hint would invite deleting something else
+        if (!(result instanceof Outcome outcome) || call.operation().name().equals("destination delete")) return result;
         return spellingHint(namesIn(call))
                 .map(hint -> new Outcome(
                         outcome.summary() + ". Warning: " + hint, outcome.count(), outcome.sample(), outcome.job()))

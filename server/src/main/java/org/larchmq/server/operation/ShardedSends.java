@@ -43,7 +43,11 @@ final class ShardedSends {
             return shards.ask(owner, Map.of());
         } catch (AdminException e) {
             if (e.error() != AdminError.NOT_FOUND) throw e;
-            createPartitions(shards, to, Set.of(owner));
+            try {
+                createPartitions(shards, to, Set.of(owner));
+            } catch (AdminException notCreated) {
+                throw notCreated.error() == AdminError.NOT_FOUND ? e : notCreated; // the send has the better remedy
+            }
             return shards.ask(owner, Map.of());
         }
     }

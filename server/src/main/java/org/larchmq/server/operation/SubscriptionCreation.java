@@ -8,6 +8,7 @@ import org.larchmq.broker.session.ConsumerRequest.Source;
 import org.larchmq.broker.session.ConsumerRequest.Terms;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Names;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.wire.Protocol;
@@ -68,6 +69,10 @@ final class SubscriptionCreation {
         if (kind != Kind.UNSHARED && call.get(NO_LOCAL))
             throw AdminError.BAD_REQUEST.because("only an unshared subscription has noLocal", "leave it out");
         Address topic = call.get(TOPIC);
+        if (!call.get(LITERAL) && SpellingHints.isLiteralFilter(topic.name())) {
+            throw new IllegalArgumentException(SpellingHints.hintFor(topic.toString())
+                            .orElseThrow() + ", or give 'literal' for a topic with exactly this name");
+        }
         Source source = new Source(DestinationKind.TOPIC, topic.name(), call.get(SELECTOR), !call.get(LITERAL));
         Terms terms = kind == Kind.GROUP
                 ? Terms.ofGroup(call.get(NAME), GroupStart.AUTO)

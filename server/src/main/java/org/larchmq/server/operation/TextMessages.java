@@ -11,6 +11,7 @@ import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.RetainRequest;
 import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.server.monitor.AdminError;
 
@@ -37,7 +38,7 @@ final class TextMessages {
 
     private static Object checked(String name, Object value) {
         if (TEXT_PROPERTIES.contains(name)) return value.toString();
-        if (name.equals(ExtensionRules.DELIVER_AT)) return value;
+        if (name.equals(ExtensionRules.DELIVER_AT) || RetainRequest.isProperty(name)) return value;
         if (name.startsWith("JMS") || !name.matches("\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*")) {
             throw AdminError.BAD_REQUEST.because(
                     "'" + name + "' cannot be the name of a property",

@@ -18,6 +18,7 @@ import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.DeduplicationWindows;
+import org.larchmq.message.SpellingHints;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.process.AdminClient;
@@ -132,7 +133,9 @@ final class DefinitionImport {
                 .add(wanted);
         var arguments = Json.of("topic", wanted.topic().toString(), "name", wanted.name(), "client", wanted.clientId());
         arguments.putAll(Json.of("kind", wanted.kind(), "selector", wanted.selector(), "noLocal", wanted.noLocal()));
-        arguments.putAll(Json.of("literal", wanted.literal(), "dryRun", isDryRun));
+        boolean isLiteral =
+                wanted.literal() || SpellingHints.isLiteralFilter(wanted.topic().name());
+        arguments.putAll(Json.of("literal", isLiteral, "dryRun", isDryRun));
         client.call("subscription create", arguments);
     }
 

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.larchmq.protocol.mqtt.MqttTestClient.v5;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +30,7 @@ import org.larchmq.protocol.stomp.StompTestClient;
 import org.larchmq.routing.RulePatterns;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.security.RulesYaml;
+import org.slf4j.LoggerFactory;
 
 /** MQTT's spelling of a name or pattern earns a hint, and following the hint has the effect that was meant. */
 @Timeout(120)
@@ -198,5 +202,66 @@ class MqttSpellingTest {
                         .out())
                 .startsWith("Set")
                 .doesNotContain("Warning");
+    }
+
+    @Test
+    void theHintsOfASubscriptionAndOfListingsFindItsMessages() {
+        String typed = "topic://open/w/#";
+        var refused = broker.larchmq("subscription", "create", typed, "watcher");
+        run("subscription", "create", hintIn(refused.err()), "watcher");
+        String listed = hintIn(broker.larchmq("subscription", "list", "--destination", typed));
+        assertThat(broker.larchmq("subscription", "list", "--destination", listed)
+                        .out())
+                .contains("watcher");
+        assertThat(hintIn(broker.larchmq("destination", "settings", "--destination", typed)))
+                .isEqualTo(listed);
+        run("subscription", "create", "open/literal/#", "literal", "--literal");
+    }
+
+    @Test
+    void anAdministratorRetainsAValueOnANewTopicAndFindsIt() {
+        String[] send = {"message", "send", "topic://open.kept", "on", "--properties", "JMS_LARCH_RETAIN=true"};
+        assertThat(broker.larchmq(send).err()).contains("larchmq destination create");
+        run("destination", "create", "topic://open.kept");
+        run(send);
+        try (var device = connect()) {
+            device.subscribe("open/kept", 1);
+            assertThat(device.take().text()).isEqualTo("on");
+        }
+        for (String typed : List.of("open.kept", "open.*", "open.#", "open.>", "topic://open.kept")) {
+            String filter = hintIn(broker.larchmq("mqtt", "retained", "list", "--filter", typed));
+            assertThat(broker.larchmq("mqtt", "retained", "list", "--filter", filter)
+                            .out())
+                    .contains("open/kept");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "yes"})
+    void aRetainHeaderThatWouldRetainNothingIsRefused(String value) {
+        try (var stomp = StompTestClient.connect(broker.protocolPort("stomp.port"))) {
+            stomp.send("/topic/open.flag", "x", "ActiveMQ.Retain:0");
+            assertThatThrownBy(() -> stomp.send("/topic/open.flag", "x", "ActiveMQ.Retain:" + value))
+                    .hasMessageContaining("true or false");
+        }
+    }
+
+    @Test
+    void theLoggedHintOfARetainedSendReachesTheTopic() {
+        var log = new ListAppender<ILoggingEvent>();
+        var logger = (Logger) LoggerFactory.getLogger("org.larchmq.protocol.mqtt.ProducerRetainer");
+        log.start();
+        logger.addAppender(log);
+        run("permission", "grant", "everybody", "send,create", "topic://open/lamp");
+        try (var stomp = StompTestClient.connect(broker.protocolPort("stomp.port"));
+                var device = connect()) {
+            for (int i = 0; i < 2; i++) stomp.send("/topic/open/lamp", "lost", "ActiveMQ.Retain:true");
+            assertThat(log.list).hasSize(1);
+            stomp.send(hintIn(log.list), "found", "ActiveMQ.Retain:true");
+            device.subscribe("open/lamp", 1);
+            assertThat(device.take().text()).isEqualTo("found");
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 }

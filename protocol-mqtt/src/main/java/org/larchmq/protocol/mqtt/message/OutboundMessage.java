@@ -52,7 +52,7 @@ public final class OutboundMessage {
         boolean isStreamed = body != null && body.isStreamed();
         ByteBuffer opaque = stored.opaque(OptionalHeaders.MQTT);
         if (opaque == null) {
-            boolean retain = RetainRequest.of(stored.stored(), new ByteReader()) != RetainRequest.NONE;
+            boolean retain = RetainRequest.of(stored.stored(), new ByteReader()).retains();
             header = new Publication.Header(stored.stored().isPersistent() ? 2 : 0, retain, "", PublishProperties.NONE);
             conversion = at -> OutboundProperties.converted(stored, isStreamed, at);
         } else {
