@@ -14,6 +14,7 @@ import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.CreditRequest;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.broker.state.RunTimeSettings;
@@ -217,6 +218,7 @@ public final class SessionGuard {
     /** @throws ProtocolException LIMIT_REACHED when a session with so many consumers may not have one more */
     public void reserveNextConsumer(int existing) {
         checkRoom(UserLimit.CONSUMERS);
+        shard.heap().checkBelow(HeapLimit.Level.OVERCOMMITTED);
         reserve(OpenObject.CONSUMER, existing + 1);
     }
 

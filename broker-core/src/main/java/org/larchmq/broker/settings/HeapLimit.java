@@ -24,7 +24,10 @@ public final class HeapLimit {
         NORMAL(100, "nothing is refused"),
         HIGH(20, "non-persistent messages go to disk"),
         NEARLY_FULL(10, "new objects, such as destinations, are refused"),
-        FULL(0, "sends and new objects are refused, and consumers continue");
+        FULL(0, "sends and new objects are refused, and consumers continue"),
+        /** Reached only with data that was accepted on a larger heap. */
+        OVERCOMMITTED(
+                0, "sends and new consumers are refused until a restart, or until emptied destinations are deleted");
 
         private final int percentBelowLimit;
         private final String effect;
@@ -79,7 +82,8 @@ public final class HeapLimit {
         for (Level level : Level.values()) {
             if (isEnabled() && liveBytes + reservedBytes >= thresholdBytes(level)) reached = level;
         }
-        return reached;
+        boolean isOvercommitted = liveBytes >= thresholdBytes(Level.FULL) && reservedBytes > heapBytes / 10;
+        return reached == Level.OVERCOMMITTED && !isOvercommitted ? Level.FULL : reached;
     }
 
     public long thresholdBytes(Level level) {
@@ -91,7 +95,7 @@ public final class HeapLimit {
     }
 
     public boolean isFull() {
-        return last.level == Level.FULL;
+        return hasReached(Level.FULL);
     }
 
     /** @throws ProtocolException LIMIT_REACHED from that level on */
@@ -106,7 +110,7 @@ public final class HeapLimit {
     /** The usage and its effect, as a clause. */
     public String describe() {
         Measurement now = last;
-        return (now.liveBytes >> 20) + " of " + (heapBytes >> 20) + " MiB of heap in use (limits.maxHeapPercent is "
-                + percent + "), so " + now.level.effect;
+        return (now.liveBytes >> 20) + " of " + (heapBytes >> 20)
+                + " MiB of heap in use or reserved (limits.maxHeapPercent is " + percent + "), so " + now.level.effect;
     }
 }

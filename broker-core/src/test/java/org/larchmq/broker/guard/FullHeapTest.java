@@ -114,6 +114,18 @@ class FullHeapTest {
         assertThat(heap.isFull()).isFalse();
     }
 
+    @Test
+    void dataFromALargerHeapIsConsumedOnlyAsFarAsItFits() {
+        heap.reserve(60 * PERCENT);
+        heap.update(69 * PERCENT);
+        consume(1, 10);
+        heap.reserve(59 * PERCENT);
+        heap.update(70 * PERCENT);
+        assertThat(broker.answer(then -> client.consume(2, QUEUE, "orders", "", 10, then))
+                        .text())
+                .contains("new consumers are refused");
+    }
+
     private void measure(int percent) {
         heap.update(percent * PERCENT);
         for (int steps = 0; steps < 5; steps++) broker.advance(500);

@@ -73,7 +73,8 @@ public final class HeapMonitor implements AutoCloseable {
     }
 
     private long spacingNanos(Level current, Level suspected) {
-        if (suspected.compareTo(current) > 0) return suspected == Level.FULL ? 0 : PAUSES_BEFORE_RAISE * pauseNanos;
+        if (suspected.compareTo(current) > 0)
+            return suspected.compareTo(Level.FULL) >= 0 ? 0 : PAUSES_BEFORE_RAISE * pauseNanos;
         // without allocation there is no collection, and nobody would notice that objects were deleted
         long spacing = Math.max(RECHECK_NANOS, PAUSES_BEFORE_RECHECK * pauseNanos);
         return suspected == Level.HIGH ? SLOWER_WHILE_NOTHING_IS_REFUSED * spacing : spacing;
