@@ -2,6 +2,7 @@ package org.larchmq.protocol.mqtt.flow;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,8 +35,12 @@ final class Deliveries {
     private final int window;
     private final Exchanges exchanges;
     private final Overlaps overlaps;
+    private final OverlapOrder order;
     private final OrderedTasks writes;
     private final Map<Subscription, Offer> waiting = new LinkedHashMap<>(0);
+    /** The messages that {@link #order} has yet to release. */
+    private final Map<Subscription, Offer> held = new HashMap<>(0);
+
     private final Set<OutboundMessage> unwritten = new HashSet<>(0);
     private long unwrittenBytes;
     private boolean isRecheckScheduled;
@@ -45,6 +50,7 @@ final class Deliveries {
         this.window = receiveMaximum == UNSTATED ? DEFAULT_WINDOW : Math.min(receiveMaximum, MAX_WINDOW);
         this.exchanges = new Exchanges(context);
         this.overlaps = new Overlaps(context, exchanges);
+        this.order = new OverlapOrder(context, from -> waiting.put(from, requireNonNull(held.remove(from))));
         this.writes = new OrderedTasks(context);
     }
 
@@ -56,23 +62,46 @@ final class Deliveries {
         return overlaps;
     }
 
+    OverlapOrder order() {
+        return order;
+    }
+
+    void add(Subscription started) {
+        if (!context.services().policy().mergesOverlapping()) return;
+        order.add(started);
+        if (started.filter().isCompleting()) overlaps.addCompleting(started.filter());
+    }
+
     Exchanges exchanges() {
         return exchanges;
     }
 
     /** If so, the subscription offers nothing until it is resumed. */
     boolean isWaiting(Subscription subscription) {
-        return !waiting.isEmpty() && waiting.containsKey(subscription);
+        return waiting.containsKey(subscription) || held.containsKey(subscription);
     }
 
     void offer(Subscription from, Offer offer) {
-        if (!holdBack(offer) && hasRoom(offer) && (offer.envelope().qos() == 0 || nextInTurn() == null)) {
+        order.delivered(from, offer);
+        boolean hasCopies = !offer.overlapping().isEmpty();
+        if (hasCopies && overlaps.skip(offer)) return;
+        if (!hasCopies
+                && !holdBack(offer)
+                && hasRoom(offer)
+                && (offer.envelope().qos() == 0 || nextInTurn() == null)) {
             send(offer);
             return;
         }
         offer.message().retainBody();
         context.connection().memory().addOutput(offer.memoryBytes());
-        waiting.put(from, offer);
+        if (hasCopies) {
+            held.put(from, offer);
+            order.hold(from, offer);
+            scheduleRecheck();
+            sendWaiting();
+        } else {
+            waiting.put(from, offer);
+        }
     }
 
     private boolean hasRoom(Offer offer) {
@@ -85,7 +114,7 @@ final class Deliveries {
         sendWaiting();
     }
 
-    private void sendWaiting() {
+    void sendWaiting() {
         for (Subscription from = nextInTurn(); from != null; from = nextInTurn()) {
             if (!hasRoom(requireNonNull(waiting.get(from)))) return;
             send(requireNonNull(take(from)));
@@ -106,24 +135,29 @@ final class Deliveries {
     private boolean holdBack(Offer offer) {
         boolean isFull = exchanges.mustHoldBack(offer);
         if (!isFull && !overlaps.awaitsRedelivery(offer)) return false;
-        if (!isRecheckScheduled) {
-            isRecheckScheduled = true;
-            if (isFull)
-                context.services()
-                        .incidents()
-                        .deliveriesHeldBack(context.session().clientId());
-            context.connection().schedule(this::recheck, RECHECK_MILLIS);
-        }
+        if (isFull)
+            context.services().incidents().deliveriesHeldBack(context.session().clientId());
+        scheduleRecheck();
         return true;
+    }
+
+    private void scheduleRecheck() {
+        if (isRecheckScheduled) return;
+        isRecheckScheduled = true;
+        context.connection().schedule(this::recheck, RECHECK_MILLIS);
     }
 
     private void recheck() {
         isRecheckScheduled = false;
+        order.recheck();
         sendWaiting();
+        if (!held.isEmpty()) scheduleRecheck();
     }
 
     private @Nullable Offer take(Subscription from) {
-        Offer offer = waiting.remove(from);
+        Offer offer = held.remove(from);
+        if (offer == null) offer = waiting.remove(from);
+        else order.withdraw(from);
         if (offer != null) context.connection().memory().addOutput(-offer.memoryBytes());
         return offer;
     }
@@ -176,20 +210,28 @@ final class Deliveries {
 
     /** Drops the waiting message of a subscription that is being closed. */
     void withdraw(Subscription from) {
+        drop(from);
+        overlaps.remove(from.filter());
+        order.remove(from);
+        sendWaiting();
+    }
+
+    private void drop(Subscription from) {
         Offer offer = take(from);
         if (offer != null) offer.message().closeBody();
-        sendWaiting();
     }
 
     /** Acknowledges the waiting message of an unsubscribed filter, unless an earlier connection has begun its delivery. */
     void discardUnsent(Subscription from) {
-        Offer offer = waiting.get(from);
+        Offer offer = waiting.getOrDefault(from, held.get(from));
         if (offer == null || exchanges.awaits(offer.key())) return;
-        withdraw(from);
+        drop(from);
+        sendWaiting();
         offer.acknowledge().run();
     }
 
     void close() {
+        held.values().forEach(offer -> offer.message().closeBody());
         waiting.values().forEach(offer -> offer.message().closeBody());
         unwritten.forEach(OutboundMessage::closeBody);
     }

@@ -7,6 +7,7 @@ import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.mqtt.message.OutboundMessage;
 import org.larchmq.protocol.mqtt.packet.Envelope;
 import org.larchmq.protocol.mqtt.session.Flight;
+import org.larchmq.protocol.mqtt.session.RedundantCopies;
 import org.larchmq.protocol.mqtt.session.SessionFilter;
 
 /**
@@ -24,11 +25,17 @@ record Offer(
         OutboundMessage message,
         Envelope envelope,
         List<SessionFilter> overlapping,
+        long publishedMillis,
         long expirationMillis,
         int memoryBytes,
         Runnable acknowledge,
         Consumer<ProtocolException> bodyFailed) {
+    RedundantCopies.Stamp stamp() {
+        return new RedundantCopies.Stamp(key.producerId(), key.sequence(), publishedMillis);
+    }
+
     Offer withAcknowledge(Runnable other) {
-        return new Offer(key, message, envelope, overlapping, expirationMillis, memoryBytes, other, bodyFailed);
+        return new Offer(
+                key, message, envelope, overlapping, publishedMillis, expirationMillis, memoryBytes, other, bodyFailed);
     }
 }

@@ -87,9 +87,18 @@ final class Subscription implements EdgeConsumer.Listener {
         consumer = context.edge().consume(source, terms, ConsumerRequest.Handling.ACKNOWLEDGED, this, done);
     }
 
+    SessionFilter filter() {
+        return filter;
+    }
+
+    boolean hasPrefetched(Flight.Key key) {
+        return requireNonNull(consumer).hasPrefetched(key.producerId(), key.sequence());
+    }
+
     void start() {
         if (isRunning) return;
         isRunning = true;
+        deliveries.add(this);
         if (replay == null && filter.retainedAfter() != null) replay = new RetainedReplay(context, this, filter);
         resume();
     }
@@ -144,8 +153,20 @@ final class Subscription implements EdgeConsumer.Listener {
         requireNonNull(consumer).setCredit(maxHeld - held);
         if (held >= maxHeld) return;
         if (replay != null && replay.awaitsBacklog()) consumer.drain(replay::caughtUp);
+        else if (deliveries.order().isAwaited(this) && !deliveries.isWaiting(this)) reportWhenEmpty(consumer);
         else if ((replay != null && replay.hasDeferred()) || hasInterrupted() || mayLackUnanswered)
             lookForEnd(consumer);
+    }
+
+    /** A paused subscription counts as empty, so that it does not hold up the others. */
+    private void reportWhenEmpty(EdgeConsumer open) {
+        long tick = deliveries.order().tick();
+        open.drain(() -> {
+            if (!isReady()) return;
+            deliveries.order().ranEmpty(this, tick);
+            deliveries.sendWaiting();
+            resume();
+        });
     }
 
     /** Every delivery sets the credit anew, so this drain completes only when the subscription delivers nothing for now. */
@@ -205,7 +226,15 @@ final class Subscription implements EdgeConsumer.Listener {
             context.session().trySave(); // only the record keeps a retained message from being repeated
         };
         return new Offer(
-                key, message, envelope, List.of(), retained.expirationMillis(), sizeBytes, acknowledge, failure -> {});
+                key,
+                message,
+                envelope,
+                List.of(),
+                retained.publishedMillis(),
+                retained.expirationMillis(),
+                sizeBytes,
+                acknowledge,
+                failure -> {});
     }
 
     private void recheck() {
@@ -245,7 +274,10 @@ final class Subscription implements EdgeConsumer.Listener {
         boolean mayBeRepeated =
                 delivery.deliveryCount() > 1 && context.session().flights().isRecovered();
         Envelope envelope = envelopeOf(filter, message, mayBeRepeated);
-        for (SessionFilter other : overlapping) envelope = envelope.merge(envelopeOf(other, message, mayBeRepeated));
+        for (SessionFilter other : overlapping) {
+            if (other.state() == SessionFilter.State.ACTIVE)
+                envelope = envelope.merge(envelopeOf(other, message, mayBeRepeated));
+        }
         MessageRef stored = reader.stored();
         var key = new Flight.Key(filter.label(), message.topic(), stored.producerId(), stored.sequence());
         if (!isUnsubscribed(key) && accepts(message, envelope)) {
@@ -255,6 +287,7 @@ final class Subscription implements EdgeConsumer.Listener {
                     message,
                     envelope,
                     overlapping,
+                    reader.timestampMillis(),
                     reader.expirationMillis(),
                     stored.size(),
                     () -> acknowledge(delivery, key),
