@@ -149,7 +149,7 @@ public final class SessionSubscriptions {
                     topology.destinations().prepareOnDemandTopic(wanted.topic());
                 else topology.destinations().checkCreatable(DestinationKind.TOPIC, wanted.topic());
             }
-            if (wanted.isPattern()) topology.patterns().reserve(wanted.topic(), client.publisher());
+            if (wanted.isPattern()) topology.patterns().reserve(wanted.topic(), client.publisher(), client.user());
             if (replaces) return;
             topology.subscriptions().checkCount(ownership.definitionCount());
             if (!guard.hasQuota(UserLimit.DESTINATIONS)) return;

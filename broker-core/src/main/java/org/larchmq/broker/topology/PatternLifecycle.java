@@ -46,9 +46,10 @@ public final class PatternLifecycle {
      * Returns the internal topic of a pattern, and creates it if necessary.
      *
      * @param client against whose share a new arrangement of wildcards counts; empty for none
+     * @param user the client's user, who also has a share
      * @throws ProtocolException LIMIT_REACHED
      */
-    public Destination open(String pattern, String client) {
+    public Destination open(String pattern, String client, String user) {
         Destination existing = index.find(pattern);
         if (existing != null) {
             unusedAtLastSweep.remove(existing);
@@ -57,7 +58,7 @@ public final class PatternLifecycle {
         shard.journal().require(FeatureLevel.V2, "a wildcard subscription");
         // unused patterns count against no user's quota, so they must not fill the broker's limits
         if (++creationsSinceSweep % CREATIONS_PER_CLEANUP == 0) unused().forEach(this::delete);
-        reserve(pattern, client);
+        reserve(pattern, client, user);
         destinations.checkCount();
         int id = shard.state().nextId();
         shard.journal().append(new PatternCreated(id, pattern));
@@ -70,10 +71,10 @@ public final class PatternLifecycle {
      *
      * @throws ProtocolException LIMIT_REACHED
      */
-    public void reserve(String pattern, String client) {
-        if (index.find(pattern) != null || claim(pattern, client).isEmpty()) return;
+    public void reserve(String pattern, String client, String user) {
+        if (index.find(pattern) != null || claim(pattern, client, user).isEmpty()) return;
         unused().forEach(this::delete);
-        claim(pattern, client).ifPresent(problem -> {
+        claim(pattern, client, user).ifPresent(problem -> {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
                     "cannot subscribe to '" + pattern + "': " + problem
@@ -81,8 +82,8 @@ public final class PatternLifecycle {
         });
     }
 
-    private Optional<String> claim(String pattern, String client) {
-        if (index.all().size() < MAX_PATTERNS) return arrangements.claim(pattern, client);
+    private Optional<String> claim(String pattern, String client, String user) {
+        if (index.all().size() < MAX_PATTERNS) return arrangements.claim(pattern, client, user);
         return Optional.of("subscriptions already use " + MAX_PATTERNS + " different patterns, which is the maximum;");
     }
 

@@ -148,7 +148,7 @@ public final class SessionDestinations {
     public Destination resolvePattern(String pattern) {
         guard.requirePattern(Permission.CONSUME, Names.checkName(pattern));
         routes.requireReadable(DestinationKind.TOPIC, pattern);
-        return topology.patterns().open(pattern, client.publisher());
+        return topology.patterns().open(pattern, client.publisher(), client.user());
     }
 
     /**

@@ -111,7 +111,8 @@ public final class Topology {
             boolean isActive = definition.state() == SubscriptionDefinition.State.ACTIVE;
             return patterns.open(
                     definition.topic(),
-                    isActive ? ArrangementLimit.NO_CLIENT : definition.terms().owner());
+                    isActive ? ArrangementLimit.NO_CLIENT : definition.terms().owner(),
+                    definition.user());
         }
         return destinations.openTopic(
                 definition.topic(), definition.terms().isManaged() ? Lifetime.ON_DEMAND : Lifetime.BY_SETTINGS);
@@ -164,6 +165,6 @@ public final class Topology {
 
     /** Opens a wildcard pattern without a subscription. */
     public Destination openPattern(String name) {
-        return patterns.open(name, ArrangementLimit.NO_CLIENT);
+        return patterns.open(name, ArrangementLimit.NO_CLIENT, "");
     }
 }

@@ -51,6 +51,25 @@ class ArrangementLimitTest extends MqttDevices {
     }
 
     @Test
+    void oneUserWithManyClientsLeavesRoomForOthersAlsoAfterARestart() {
+        settings = settings.with(settings.limits().withMaxWildcardArrangements(8));
+        crash();
+        for (int i = 1; i <= 4; i++) assertThat(refusalOf("pump", i)).isEmpty();
+        assertThat(refusalOf("pump", 5)).contains("user 'pump'", "limits.maxWildcardArrangements");
+
+        crash();
+        for (int i = 6; i <= 7; i++) assertThat(refusalOf("pump", i)).isEmpty();
+        assertThat(refusalOf("pump", 8)).contains("user 'pump'");
+        assertThat(refusalOf("valve", 9)).isEmpty();
+    }
+
+    private String refusalOf(String user, int arrangement) {
+        var client = new SimulatedClient(broker.shard, user, user + arrangement);
+        client.session.client().protocol(MqttTerms.PROTOCOL);
+        return refusal(client, filter(arrangement), false);
+    }
+
+    @Test
     void aClientsShareOutlastsARestartAndFollowsTheSetting() {
         settings = settings.with(settings.limits().withMaxWildcardArrangements(4));
         crash();

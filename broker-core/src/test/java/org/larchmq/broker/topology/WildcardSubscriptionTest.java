@@ -254,7 +254,10 @@ class WildcardSubscriptionTest extends RetainedOrders {
         restartWith(
                 SimulatedBroker.SETTINGS.with(SimulatedBroker.SETTINGS.limits().withMaxWildcardArrangements(64)));
         SimulatedClient first = subscribe("#", 0);
-        for (int i = 1; i < 64; i++) subscribe("a.".repeat(i) + "#", 0);
+        for (int i = 1; i < 64; i++)
+            assertThat(subscribe(broker.connectAs("user" + i), "a.".repeat(i) + "#", 0)
+                            .text())
+                    .isEmpty();
         subscribe("b.#", 0);
         assertThat(subscribe(broker.connect(), "a.*", 0).text()).contains("64 different arrangements");
         first.disconnect();
@@ -301,7 +304,7 @@ class WildcardSubscriptionTest extends RetainedOrders {
         var patterns = new PatternLifecycle(
                 new Foundation(state, journal, broker.shard.log(), null, broker.loop, clock),
                 new Destinations(SimulatedBroker.SETTINGS, state, journal));
-        assertThatThrownBy(() -> patterns.open("prices.>", ""))
+        assertThatThrownBy(() -> patterns.open("prices.>", "", ""))
                 .hasMessageContainingAll("wildcard", "larchmq cluster upgrade");
         assertThat(state.patterns().all()).isEmpty();
     }
