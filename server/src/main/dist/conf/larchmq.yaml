@@ -126,8 +126,7 @@ mqtt:
   ## at most one per 4 KiB of heap.
   # maxRetained: 100000
 
-  ## Total size of the retained MQTT messages, which are also kept in the heap. The default is at
-  ## most 1/8 of the heap.
+  ## Total size of the retained MQTT messages.
   # maxRetainedSize: 64MiB
 
   ## How long MQTT clients have to return after a restart or failover, before their wills are

@@ -13,7 +13,7 @@ public enum HeapDefault {
     TRANSACTIONAL("transactional.max", 1_000_000, 2 << 10),
     MQTT_SESSIONS("mqtt.maxSessions", 100_000, 8 << 10),
     MQTT_RETAINED("mqtt.maxRetained", 100_000, 4 << 10),
-    MQTT_RETAINED_SIZE("mqtt.maxRetainedSize", 64 << 20, 8),
+
     TAIL_MEMORY("store.tailMemory", 32 << 20, 14);
 
     private static final long MIB = 1 << 20;
@@ -50,6 +50,6 @@ public enum HeapDefault {
     }
 
     private boolean isSize() {
-        return this == MQTT_RETAINED_SIZE || this == TAIL_MEMORY;
+        return this == TAIL_MEMORY;
     }
 }

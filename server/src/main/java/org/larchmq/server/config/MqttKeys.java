@@ -27,11 +27,7 @@ final class MqttKeys {
             "100000",
             "Most retained MQTT messages; a publication that would add another one is refused.");
     private static final SettingKey MAX_RETAINED_SIZE = new SettingKey(
-            "mqtt.maxRetainedSize",
-            SettingType.SIZE,
-            "",
-            "64MiB",
-            "Total size of the retained MQTT messages, which are also kept in the heap.");
+            "mqtt.maxRetainedSize", SettingType.SIZE, "", "64MiB", "Total size of the retained MQTT messages.");
     private static final SettingKey WILL_GRACE = new SettingKey(
             "mqtt.willGrace",
             SettingType.DURATION,
