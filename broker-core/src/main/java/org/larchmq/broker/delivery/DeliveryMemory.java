@@ -8,14 +8,16 @@ import org.larchmq.broker.state.Subscription;
 @NullMarked
 public final class DeliveryMemory {
     private static final int FEED_BYTES = 2_400;
-    private static final int PRIORITY_BYTES = 1_200;
+    public static final int PRIORITY_BYTES = 1_200;
 
     public static final int MAX_BYTES_PER_SUBSCRIPTION = FEED_BYTES + Destination.PRIORITIES * PRIORITY_BYTES;
 
     private DeliveryMemory() {}
 
     public static long unallocatedBytes(Dispatcher dispatcher, Destination destination) {
-        long bytes = 0;
+        long bytes = destination.lanes().isEmpty()
+                ? (long) destination.subscriptions().size() * PRIORITY_BYTES
+                : 0;
         for (Subscription subscription : destination.subscriptions()) {
             Feed feed = dispatcher.feeds().get(subscription);
             if (feed == null) bytes += FEED_BYTES;

@@ -62,6 +62,7 @@ public final class Admission {
     private final HalfMessages halves;
     private final LimitWithReserve delayed;
     private final PersistenceRule persistence;
+    private final NewPriorities newPriorities;
     private final RetainingSends retaining;
     private final LastValuePriority valuePriority;
     private final DeduplicationId ids = new DeduplicationId();
@@ -88,6 +89,7 @@ public final class Admission {
             int maxEntryBytes) {
         this.shard = shard;
         this.policy = policy;
+        this.newPriorities = new NewPriorities(shard);
         this.retaining = retaining;
         this.settings = shard.state().settings();
         this.log = shard.log();
@@ -236,6 +238,11 @@ public final class Admission {
                             + " wildcard patterns that match its topic; send a smaller one, or raise store.segmentSize");
         if (isScheduled && isScheduleFull(destination))
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, scheduleFull());
+        if (!newPriorities.admits(destination, message.priority()))
+            return new Answer.Refused(
+                    ErrorCode.LIMIT_REACHED,
+                    "the heap has no room for another priority in each subscription of " + destination
+                            + " (limits.maxHeapPercent); send with a priority that is in use, " + HeapLimit.REMEDY);
         applyPersistence(destination, message);
         return null;
     }

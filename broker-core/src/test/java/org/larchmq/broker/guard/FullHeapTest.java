@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.larchmq.message.DestinationKind.QUEUE;
 import static org.larchmq.message.DestinationKind.TOPIC;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.delivery.HeapThrottle;
 import org.larchmq.broker.session.Answer;
@@ -124,6 +125,18 @@ class FullHeapTest {
         assertThat(broker.answer(then -> client.consume(2, QUEUE, "orders", "", 10, then))
                         .text())
                 .contains("new consumers are refused");
+    }
+
+    @Test
+    void aBurstOfPrioritiesCannotOutrunTheMeasurement() {
+        for (int i = 1; i <= 300; i++) subscribe(i, "news", "reader" + i);
+        int news = client.handle(TOPIC, "news");
+        heap.update(69 * PERCENT);
+        var outcomes = IntStream.of(0, 1, 2, 3, 0)
+                .mapToObj(priority -> SimulatedClient.message(7, ++sequence, new byte[8], true, priority, 0))
+                .map(message -> broker.receipt(then -> client.send(news, message, then)));
+        assertThat(outcomes)
+                .containsExactly(ErrorCode.OK, ErrorCode.OK, ErrorCode.OK, ErrorCode.LIMIT_REACHED, ErrorCode.OK);
     }
 
     private void measure(int percent) {
