@@ -2,6 +2,7 @@ package org.larchmq.server.process;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -101,6 +102,11 @@ public record RunningBroker(
         Properties properties = new Properties();
         try (Reader in = Files.newBufferedReader(file)) {
             properties.load(in);
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "permission denied for " + file
+                            + ". Remedy: run this command as the broker's user, or log in with --context",
+                    e);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
