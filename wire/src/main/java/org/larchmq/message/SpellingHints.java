@@ -93,7 +93,7 @@ public final class SpellingHints {
     }
 
     /** Returns the address for a bare name in either spelling that is known to be meant for MQTT. */
-    public static String mqttAddressOf(String name) {
+    public static String topicAddressOf(String name) {
         return respell(name).orElse(TOPIC + name);
     }
 

@@ -190,7 +190,7 @@ public final class DestinationPolicy {
         if (pattern.isTopic()) return Optional.empty();
         if (setting == BacklogLimits.BOUND)
             return Optional.of(prefix + "MQTT subscribes only to topics. Write '"
-                    + SpellingHints.mqttAddressOf(pattern.name()) + "'");
+                    + SpellingHints.topicAddressOf(pattern.name()) + "'");
         if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
             return Optional.of(
                     prefix + "a full queue always rejects senders. Use a time to live to discard old messages");

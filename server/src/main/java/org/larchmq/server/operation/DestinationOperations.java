@@ -173,7 +173,7 @@ public final class DestinationOperations {
         Address address = call.get(DESTINATION);
         if (call.get(MQTT) && !address.isTopic())
             throw AdminError.BAD_REQUEST.because(
-                    "MQTT has no queues", "write '" + SpellingHints.mqttAddressOf(address.name()) + "'");
+                    "MQTT has no queues", "write '" + SpellingHints.topicAddressOf(address.name()) + "'");
         boolean isNew = call.change(changes -> call.get(MQTT)
                 ? changes.createOnDemandTopic(address.name())
                 : changes.create(address.isTopic(), address.name()));
