@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class HeapMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeapMonitor.class);
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int PAUSES_BEFORE_FULL = 3;
     private static final int PAUSES_BEFORE_RAISE = 10;
     private static final int PAUSES_BEFORE_RECHECK = 50;
     private static final int SLOWER_WHILE_NOTHING_IS_REFUSED = 6;
@@ -74,7 +75,7 @@ public final class HeapMonitor implements AutoCloseable {
 
     private long spacingNanos(Level current, Level suspected) {
         if (suspected.compareTo(current) > 0)
-            return suspected.compareTo(Level.FULL) >= 0 ? 0 : PAUSES_BEFORE_RAISE * pauseNanos;
+            return (suspected.compareTo(Level.FULL) >= 0 ? PAUSES_BEFORE_FULL : PAUSES_BEFORE_RAISE) * pauseNanos;
         // without allocation there is no collection, and nobody would notice that objects were deleted
         long spacing = Math.max(RECHECK_NANOS, PAUSES_BEFORE_RECHECK * pauseNanos);
         return suspected == Level.HIGH ? SLOWER_WHILE_NOTHING_IS_REFUSED * spacing : spacing;

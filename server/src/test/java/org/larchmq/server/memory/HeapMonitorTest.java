@@ -43,8 +43,10 @@ class HeapMonitorTest implements HeapMonitor.Heap {
     }
 
     @Test
-    void aFullHeapIsNoticedAtOnce() {
-        assertThat(measure(55, 0)).isEqualTo(Level.HIGH);
+    void aLeaderGetsTimeToRenewItsLeaseBetweenCollections() {
+        for (int i = 0; i < 5; i++) assertThat(measure(69, 2)).isEqualTo(Level.NEARLY_FULL);
+        assertThat(collections).isOne();
+        seconds += 3;
         assertThat(measure(70, 0)).isEqualTo(Level.FULL);
     }
 
