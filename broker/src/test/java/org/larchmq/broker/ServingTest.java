@@ -3,12 +3,16 @@ package org.larchmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.message.ByteWriter;
@@ -114,6 +118,22 @@ class ServingTest {
             client.bytes(new byte[32 << 10]);
             assertThat(ClusterView.decode(client.read(FrameType.CLUSTER).body()))
                     .isEqualTo(new ClusterView(4, 2000, List.of(A, B)));
+        }
+    }
+
+    /** Any frames will do: the sends of a transaction, which get no reply, hold up the client's PING in the same way. */
+    @Test
+    @Timeout(60)
+    void aClientHearsFromItsLeaderWhileItsFramesWaitForTheirTurn() throws Exception {
+        broker.endpoint().serve(here(4));
+        try (RawClient client = RawClient.loggedIn(broker.port())) {
+            Set<FrameType> received = EnumSet.of(FrameType.PONG);
+            while (received.size() == 1) {
+                client.send(out -> IntStream.range(0, 30_000).forEach(i -> PingFrames.encodePing(i, out)));
+                for (int i = 0; i < 30_000; i++) received.add(client.read().type());
+                if (Thread.interrupted()) break;
+            }
+            assertThat(received).containsExactlyInAnyOrder(FrameType.PONG, FrameType.CLUSTER);
         }
     }
 

@@ -22,6 +22,8 @@ final class ConnectionInput {
     /** Part of a frame that each connection may have waiting, whatever the others have. */
     private static final int FREE_PART_BYTES = 16 << 10;
 
+    private static final int HEARTBEAT_MILLIS = 500;
+
     private final Endpoint endpoint;
     private final ConnectionHandler connection;
     private final ShardSide shardSide;
@@ -33,6 +35,7 @@ final class ConnectionInput {
     private int maxFrameBytes = Protocol.MAX_HANDSHAKE_FRAME_BYTES;
     private volatile long lastReadNanos = System.nanoTime();
     private boolean readingOn;
+    private boolean isHeartbeatScheduled;
 
     ConnectionInput(Endpoint endpoint, ConnectionHandler connection, ShardSide shardSide, Patience patience) {
         this.endpoint = endpoint;
@@ -163,6 +166,21 @@ final class ConnectionInput {
     /** Stops reading from the network until {@link #readOn}. */
     void pause() {
         context.channel().config().setAutoRead(false);
+        scheduleHeartbeat();
+    }
+
+    /** The client's PING waits behind its other frames, and it would take a leader that is merely busy for a failed one. */
+    private void scheduleHeartbeat() {
+        if (isHeartbeatScheduled) return;
+        isHeartbeatScheduled = true;
+        tasks.executeLater(this::sendHeartbeat, HEARTBEAT_MILLIS);
+    }
+
+    private void sendHeartbeat() {
+        isHeartbeatScheduled = false;
+        if (!connection.isOpen() || shardSide.isBackedUp()) return;
+        shardSide.showLife();
+        if (!context.channel().config().isAutoRead()) scheduleHeartbeat();
     }
 
     /** Goes on with what was read, and with reading, if nothing is in the way any more. Any thread. */
