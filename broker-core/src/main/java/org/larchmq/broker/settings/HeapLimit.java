@@ -43,6 +43,7 @@ public final class HeapLimit {
     private final long heapBytes;
     private final int percent;
     private volatile long reservedBytes;
+    private volatile Runnable awaitRoom = () -> {};
     private volatile Measurement last = new Measurement(0, Level.NORMAL);
 
     public HeapLimit(long heapBytes, int percent) {
@@ -75,6 +76,17 @@ public final class HeapLimit {
     /** Counts heap that is not allocated yet as in use, from the next measurement on. */
     public void reserve(long bytes) {
         reservedBytes = bytes;
+    }
+
+    /** Names the implementation of {@link #awaitRoomForReload}. */
+    public void beforeReload(Runnable awaitRoom) {
+        this.awaitRoom = awaitRoom;
+    }
+
+    /** Blocks, for a bounded time, until a store that was closed can be loaded again. Closing connections still refer to its old state. */
+    public void awaitRoomForReload() {
+        reserve(0);
+        awaitRoom.run();
     }
 
     public Level levelOf(long liveBytes) {

@@ -19,7 +19,7 @@ final class Departure {
     private static final long LOOK_MILLIS = 1;
 
     private final Workplace place;
-    private final Life life;
+    private Life life; // null once its store is closed
     private final ReplicaId next;
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
     private Front clients;
@@ -65,7 +65,7 @@ final class Departure {
         life.shard().shard().quiesce();
         Runnable keep = () -> place.loop().execute(this::keep);
         place.flush().execute(() -> place.files().execute(keep)); // what these threads do for the shard has ended then
-        if (next != null) place.loop().executeLater(this::giveUpIfStuck, LONGEST_MILLIS);
+        if (next != null) life.executeLater(this::giveUpIfStuck, LONGEST_MILLIS);
     }
 
     /** Has clients wait here, and learn what is missing, once the broker that they were sent to is gone and nobody leads. */
@@ -77,13 +77,12 @@ final class Departure {
 
     /** A disk that hangs must not keep this broker in office while it serves nobody. */
     private void giveUpIfStuck() {
-        if (!isKeeping && !life.isOver())
-            refused("its disk has not finished its work within " + LONGEST_MILLIS + " ms");
+        if (!isKeeping) refused("its disk has not finished its work within " + LONGEST_MILLIS + " ms");
     }
 
     private void keep() {
         isKeeping = true;
-        if (life.isOver()) {
+        if (life == null || life.isOver()) {
             left.complete(false);
             return;
         }
@@ -121,13 +120,13 @@ final class Departure {
         long advancedAtNanos = mark > seenMark ? life.now() : seenAtNanos;
         boolean isStuck = (life.now() - advancedAtNanos) / 1_000_000 >= LONGEST_MILLIS;
         if (isCopied() || isStuck) handOver();
-        else place.loop().executeLater(() -> awaitCopies(mark, advancedAtNanos), LOOK_MILLIS);
+        else life.executeLater(() -> awaitCopies(mark, advancedAtNanos), LOOK_MILLIS);
     }
 
     /** The successor is elected at once, so this broker stays in office until the leases that it has given are over. */
     private void handOver() {
         if (!life.isOver() && clients.hasLeaseHolders()) {
-            place.loop().executeLater(this::handOver, LOOK_MILLIS);
+            life.executeLater(this::handOver, LOOK_MILLIS);
             return;
         }
         life.step(() -> {
@@ -142,6 +141,11 @@ final class Departure {
         kept = false;
         LOG.warn("LMQ505 The leadership transfer failed; stepping down for an election: {}", why);
         place.loop().execute(life::giveUp);
+    }
+
+    /** The store is closed, and its state must become garbage. */
+    void release() {
+        life = null;
     }
 
     /** The life of the leader is over. Only what is committed is certain to reach the next one. */

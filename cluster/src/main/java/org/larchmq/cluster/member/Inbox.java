@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Peers;
@@ -26,16 +25,17 @@ final class Inbox {
     private record Heard(Card from, News news) {}
 
     private final Peers links;
-    private final ShardLoop loop;
+
     private final CatchUpPace pace;
     private final Map<ReplicaId, Envelope> delayed = new HashMap<>();
     private final Map<ReplicaId, Heard> beforeFirstLife = new HashMap<>();
+    private boolean hasHadLife;
     private Heard last; // null before any
     private Envelope missedVoteRequest; // a successor asks just while its predecessor's store is closed
 
-    Inbox(Peers links, ShardLoop loop, CatchUpPace pace) {
+    Inbox(Peers links, CatchUpPace pace) {
         this.links = links;
-        this.loop = loop;
+
         this.pace = pace;
     }
 
@@ -44,11 +44,11 @@ final class Inbox {
         for (Card card : news.members()) {
             if (card.replica().equals(news.leader())) links.reach(card.address());
         }
-        if (life == null) {
+        if (life == null && !hasHadLife) {
             beforeFirstLife.put(from.replica(), new Heard(from, news)); // it may not know its cluster yet
         } else if (from.clusterId() == self.clusterId() && admits(from.replica(), news.epoch(), life)) {
             if (news.epoch() >= lastNews().epoch()) last = new Heard(from, news);
-            life.hear(news.epoch(), news.leader());
+            if (life != null) life.hear(news.epoch(), news.leader());
         }
     }
 
@@ -67,7 +67,8 @@ final class Inbox {
 
     /** Cuts off a peer whose epoch would end the cluster: replicas never take an epoch back, and no log could go on in it. */
     private boolean admits(ReplicaId from, int epoch, Life life) {
-        if (life.isOver() || epoch <= life.quorum().epoch()) return true; // the next life judges what is repeated to it
+        if (life == null || life.isOver() || epoch <= life.quorum().epoch())
+            return true; // the next life judges what is repeated to it
         int logged = life.loggedEpoch();
         if (logged <= 0 || epoch - logged <= MOST_EPOCHS_AHEAD) return true;
         links.cutOff(
@@ -89,7 +90,7 @@ final class Inbox {
                     pace.delayMillis(from, life.quorum().mark() - fetch.end().offset(), nowNanos);
             if (millis > 0 && life.replicas().commitsWithout(from)) {
                 delayed.put(from, envelope);
-                loop.executeLater(() -> life.receive(delayed.remove(from)), millis);
+                life.executeLater(() -> life.receive(delayed.remove(from)), millis);
                 return;
             }
         }
@@ -111,6 +112,8 @@ final class Inbox {
         List<Heard> missed = new ArrayList<>(beforeFirstLife.values());
         if (last != null) missed.add(last);
         beforeFirstLife.clear();
+        hasHadLife = true;
+        delayed.clear();
         last = null;
         for (Heard each : missed) told(each.from, each.news, life, self);
         Envelope voteRequest = missedVoteRequest;

@@ -180,6 +180,11 @@ final class Life implements QuorumDriver {
         committed.run();
     }
 
+    /** Runs a task after a delay, unless this life is over by then. */
+    void executeLater(Runnable task, long delayMillis) {
+        loop.executeLater(task, delayMillis);
+    }
+
     // ---- steps of the quorum
 
     void begin() {

@@ -23,6 +23,7 @@ import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.naming.LocalShard;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.cluster.quorum.VoterSet;
 import org.larchmq.cluster.quorum.core.Quorum;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.slf4j.Logger;
@@ -60,7 +61,8 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
     private Card self;
     private QuorumFile membership; // null until this broker belongs to a cluster
     private Roster roster;
-    private Life life; // null until the store is open
+    private Life life; // null while the store is being opened
+    private ClosedStore earlier; // null until the store is reopened
     private Departure departure; // null unless this broker makes room for another leader
     private final Reports reports = new Reports();
     private int toldEpoch = -1;
@@ -110,7 +112,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         this.place = place;
         this.front = front;
         this.links = links;
-        this.inbox = new Inbox(links, place.loop(), new CatchUpPace(cluster.catchUpRateBytes()));
+        this.inbox = new Inbox(links, new CatchUpPace(cluster.catchUpRateBytes()));
         this.directory = directory;
         this.joining = new Joining(cluster);
         this.process = process;
@@ -190,7 +192,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
     }
 
     private Quorum nextQuorum(StoreLog log) {
-        if (life != null) return new Quorum(life.quorum(), log, now.getAsLong());
+        if (earlier != null) return new Quorum(earlier.quorum(), log, now.getAsLong());
         var outbox = new HandOverGate(links, front, place.loop());
         return new Quorum(
                 membership.identity(), log, membership, outbox, place.randomness()::nextLong, now.getAsLong());
@@ -202,11 +204,25 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         tell(); // clients first: nothing is done for them any more
         if (departure != null) departure.over();
         if (leaves) return;
-        Runnable reopen = () -> {
+        Runnable close = () -> {
             ended.close();
-            openStore();
+            place.loop().execute(this::reopen);
         };
-        place.flush().execute(() -> onFiles(reopen)); // what these threads had to do for it is done then
+        place.flush().execute(() -> onFiles(close)); // what these threads had to do for it is done then
+    }
+
+    /** Releases the old state first: it may fill most of the heap. */
+    private void reopen() {
+        if (closed) return;
+        earlier = ClosedStore.after(life);
+        life = null;
+        toldShard = null;
+        metadata.onChange(() -> {});
+        if (departure != null) departure.release();
+        onFiles(() -> {
+            settings.limits().heap().awaitRoomForReload();
+            openStore();
+        });
     }
 
     // ---- now and then
@@ -285,15 +301,26 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         process.standingChanged();
         boolean departs = departure != null && (leaves || departure.isOf(life) || standing.leader() == null);
         if (!departs) departure = null;
-        boolean isSucceeded = life.isOver() && standing.leader() != null; // perhaps not by the one that was to lead
+        boolean isSucceeded = isReopening() && standing.leader() != null; // perhaps not by the one that was to lead
         if (departs && !isSucceeded) departure.tellIfSuccessorIsGone(front, standing);
         else if (toldShard != null && !life.isOver()) front.serve(toldShard, standing);
         else front.follow(standing);
     }
 
+    private boolean isReopening() {
+        return life == null ? earlier != null : life.isOver();
+    }
+
+    private void connectionsChanged() {
+        if (isReopening() || life != null && !Standing.servesCutOff(life, self, links)) front(standing());
+    }
+
     /** How the cluster stands, as far as this broker knows. On the shard's loop. */
     Standing standing() {
-        return Standing.of(cluster.name(), life, self, toldShard != null, links, inbox.lastNews());
+        News own = news();
+        News heard = inbox.lastNews();
+        boolean isOutdated = isReopening() && heard.leader() != null && heard.epoch() >= own.epoch();
+        return Standing.of(cluster.name(), life, self, toldShard != null, links, isOutdated ? heard : own);
     }
 
     /** The feature level that the cluster has committed; 0 while it is not known. On the shard's loop. */
@@ -305,10 +332,18 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
 
     /** On the shard's loop. */
     ClusterStatus status() {
-        return StatusCollector.collect(cluster, new ReplicaView(life, standing(), self), health);
+        return StatusCollector.collect(cluster, view(), health);
     }
 
-    /** Null until the store is open. */
+    private ReplicaView view() {
+        return new ReplicaView(life, life == null ? lastMembership() : Membership.of(life), standing(), self);
+    }
+
+    private Membership lastMembership() {
+        return earlier == null ? Membership.UNKNOWN : earlier.membership();
+    }
+
+    /** Null while the store is being opened. */
     @Nullable
     Life life() {
         return life;
@@ -321,9 +356,9 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
 
     @Override
     public List<String> voterAddresses() {
-        return life == null
-                ? List.of()
-                : roster.addresses(life.quorum().voters().without(self.replica()));
+        VoterSet voters =
+                life == null ? lastMembership().voters() : life.quorum().voters();
+        return voters.size() == 0 ? List.of() : roster.addresses(voters.without(self.replica()));
     }
 
     @Override
@@ -358,8 +393,8 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
     @Override
     public News news() {
         List<Card> members = Standing.members(self, links);
-        if (life == null) return new News(0, null, members);
-        return new News(life.quorum().epoch(), life.leader(), members);
+        if (life != null) return new News(life.quorum().epoch(), life.leader(), members);
+        return earlier == null ? new News(0, null, members) : new News(earlier.epoch(), earlier.leader(), members);
     }
 
     // ---- what others say
@@ -378,7 +413,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         if (roster.address(other.replica()).isEmpty()) LOG.info("Connected to the broker at {}", other.address());
         reports.differences(self, other);
         roster.met(other);
-        if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
+        connectionsChanged();
     }
 
     private void join(Card host) {
@@ -403,14 +438,14 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         looks.hasten();
         if (closed || membership == null) return;
         LOG.warn("LMQ513 Lost the connection to the broker at {}", other.address());
-        if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
+        connectionsChanged();
     }
 
     @Override
     public void told(Card other, News news) {
         if (membership == null) joining.heard(other, news);
         inbox.told(other, news, life, self);
-        if (life != null && life.isOver()) front(standing());
+        if (isReopening()) front(standing());
     }
 
     @Override
@@ -437,7 +472,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
 
     @Override
     public String answer(String question) {
-        return operator.answer(question, new ReplicaView(life, standing(), self), metadata);
+        return operator.answer(question, view(), metadata);
     }
 
     // ---- the end

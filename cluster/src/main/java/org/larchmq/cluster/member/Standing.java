@@ -24,15 +24,11 @@ public record Standing(long clusterId, int epoch, Card leader, List<Card> member
     /**
      * @param life   of this broker's store; null while it is not open
      * @param serves whether clients are served here
-     * @param heard  counts when the life is over: on a disk that hangs, the next one may never begin
+     * @param newest may come from another broker while the store is reopened: on a disk that hangs, that never ends
      */
-    static Standing of(String clusterName, Life life, Card self, boolean serves, Peers links, News heard) {
-        ReplicaId leader = life == null ? null : life.leader();
-        int epoch = life == null ? 0 : life.quorum().epoch();
-        if (life != null && life.isOver() && heard.leader() != null && heard.epoch() >= epoch) {
-            leader = heard.leader();
-            epoch = heard.epoch();
-        }
+    static Standing of(String clusterName, Life life, Card self, boolean serves, Peers links, News newest) {
+        ReplicaId leader = newest.leader();
+        int epoch = newest.epoch();
         Card card = null;
         if (self.replica().equals(leader)) card = serves ? self : null;
         else if (leader != null) card = links.card(leader);

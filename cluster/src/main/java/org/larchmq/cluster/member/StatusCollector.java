@@ -29,10 +29,8 @@ final class StatusCollector {
     private StatusCollector(ReplicaView view, Health health) {
         this.view = view;
         this.health = health;
-        Life life = view.life();
-        this.voters = life == null ? VoterSet.NONE : life.quorum().voters();
-        this.clusterSettings =
-                life == null ? SharedSettings.parse("") : life.replicas().settings();
+        this.voters = view.membership().voters();
+        this.clusterSettings = view.membership().settings();
     }
 
     static ClusterStatus collect(ClusterSettings cluster, ReplicaView view, Health health) {
@@ -64,18 +62,13 @@ final class StatusCollector {
                 voters.majority(),
                 view.serves(),
                 standing.leader() == null ? "" : standing.leader().address(),
-                Optional.ofNullable(view.life()).map(Life::replicas).map(StatusCollector::logState),
+                view.membership().log(),
                 view.serves() ? Objects.requireNonNull(view.life()).quorum().mark() : 0,
                 standing.members().stream().map(SharedSettings::of).anyMatch(SharedSettings::isFlushAsync),
                 standing.missing(),
                 brokers(),
                 health.otherClusters(),
                 health.sharedAddress());
-    }
-
-    private static ClusterStatus.LogState logState(Replicas replicas) {
-        return new ClusterStatus.LogState(
-                replicas.logEnd().epoch(), replicas.logEnd().offset(), replicas.featureLevel());
     }
 
     private List<ReplicaStatus> brokers() {
@@ -86,7 +79,7 @@ final class StatusCollector {
             unreachable.remove(card.replica());
         }
         for (ReplicaId id : unreachable) {
-            String address = Objects.requireNonNull(view.life()).replicas().address(id);
+            String address = view.membership().addresses().getOrDefault(id, "");
             brokers.add(new ReplicaStatus(
                     id.toString(),
                     address,

@@ -1,5 +1,7 @@
 package org.larchmq.cluster.member;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.shard.Host;
 import org.larchmq.store.io.StoreException;
@@ -11,8 +13,11 @@ final class StoreLoop implements ShardLoop {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
 
     private final ShardLoop loop;
-    private final Runnable reopen;
-    private boolean isOver; // on the loop only
+    /** Kept here, so that a timer does not keep the state of a closed store on the heap. */
+    private final Map<Object, Runnable> delayed = new ConcurrentHashMap<>();
+
+    private Runnable reopen;
+    private volatile boolean isOver;
     private boolean hasShardFailed;
 
     /** @param reopen has the store opened again, when a task has met damage in a file that is derived from the log */
@@ -28,7 +33,10 @@ final class StoreLoop implements ShardLoop {
 
     @Override
     public void executeLater(Runnable task, long delayMillis) {
-        loop.executeLater(() -> run(task), delayMillis);
+        Object key = new Object();
+        delayed.put(key, task);
+        if (isOver) delayed.clear();
+        else loop.executeLater(() -> run(delayed.remove(key)), delayMillis);
     }
 
     private void run(Runnable task) {
@@ -63,5 +71,7 @@ final class StoreLoop implements ShardLoop {
 
     void end() {
         isOver = true;
+        delayed.clear();
+        reopen = () -> {};
     }
 }

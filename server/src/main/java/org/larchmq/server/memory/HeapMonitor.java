@@ -1,6 +1,7 @@
 package org.larchmq.server.memory;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.settings.HeapLimit;
@@ -16,6 +17,8 @@ import org.slf4j.LoggerFactory;
 public final class HeapMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeapMonitor.class);
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RELOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_RELOAD_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int PAUSES_BEFORE_FULL = 3;
     private static final int PAUSES_BEFORE_RAISE = 10;
     private static final int PAUSES_BEFORE_RECHECK = 50;
@@ -50,6 +53,7 @@ public final class HeapMonitor implements AutoCloseable {
                     while (heap.awaitCollection() && !monitor.isClosed) monitor.measure();
                 },
                 "larchmq-heap");
+        limit.beforeReload(() -> monitor.awaitRoomForReload(() -> LockSupport.parkNanos(RELOAD_PAUSE_NANOS)));
         thread.setDaemon(true);
         thread.start();
         return monitor;
@@ -71,6 +75,22 @@ public final class HeapMonitor implements AutoCloseable {
         if (limit.level().compareTo(before) > 0)
             LOG.warn("LMQ320 The broker has {}. Remedy: {}", limit.describe(), HeapLimit.REMEDY);
         else if (limit.level() != before) LOG.info("The broker now has {}", limit.describe());
+    }
+
+    /** Waits until a second copy of whatever is live would stay below the limit. */
+    void awaitRoomForReload(Runnable pause) {
+        long deadlineNanos = nanoTime.getAsLong() + MAX_RELOAD_WAIT_NANOS;
+        while (!isClosed && 2 * heap.survivingBytes() > limit.thresholdBytes(Level.FULL)) {
+            if (nanoTime.getAsLong() - deadlineNanos >= 0) {
+                LOG.warn(
+                        "LMQ320 The broker reopens its store with {} MiB of heap still in use, and may run out of memory. Remedy: {}",
+                        heap.survivingBytes() >> 20,
+                        HeapLimit.REMEDY);
+                return;
+            }
+            pause.run();
+            heap.collectAll();
+        }
     }
 
     private long spacingNanos(Level current, Level suspected) {

@@ -59,6 +59,23 @@ class HeapMonitorTest implements HeapMonitor.Heap {
     }
 
     @Test
+    void aReloadWaitsOnlyWhileASecondCopyWouldNotFit() {
+        live = 35;
+        monitor.awaitRoomForReload(() -> {});
+        assertThat(collections).isZero();
+        live = 60;
+        monitor.awaitRoomForReload(() -> live = collections < 2 ? 60 : 5);
+        assertThat(collections).isEqualTo(3);
+    }
+
+    @Test
+    void aReloadDoesNotWaitForever() {
+        live = 60;
+        monitor.awaitRoomForReload(() -> {});
+        assertThat(seconds).isEqualTo(30);
+    }
+
+    @Test
     void theRealHeapIncludesWhatIsReachable() {
         var heap = new JvmHeap();
         byte[] reachable = new byte[64 << 20];

@@ -44,9 +44,14 @@ public final class Quorum {
 
     /** Goes on in the same process after the log was opened anew: what was promised is known, so nobody has to wait. */
     public Quorum(Quorum earlier, QuorumLog log, long now) {
+        this(earlier.continuation(), log, now);
+    }
+
+    /** As above, for a caller that has released the earlier quorum and its log. */
+    public Quorum(Continuation earlier, QuorumLog log, long now) {
         this.self = new Replica(earlier.self, log);
         this.mending = new Mending(self);
-        ReplicaId leader = earlier.leader();
+        ReplicaId leader = earlier.leader;
         become(new Follower(self, self.id().equals(leader) ? null : leader), now);
         if (role.leader() == null) role.putOff(now); // a former leader lets its successor stand first
     }
@@ -56,6 +61,21 @@ public final class Quorum {
         this.mending = new Mending(self);
         self.promiseUntil(self.rules.promisedAtStart(now, self.timing));
         become(new Follower(self, null), now);
+    }
+
+    /** What the next quorum of this process takes over. It does not refer to the log. */
+    public static final class Continuation {
+        private final Replica.Detached self;
+        private final ReplicaId leader;
+
+        private Continuation(Replica.Detached self, ReplicaId leader) {
+            this.self = self;
+            this.leader = leader;
+        }
+    }
+
+    public Continuation continuation() {
+        return new Continuation(self.detached(), leader());
     }
 
     // ---- what happens

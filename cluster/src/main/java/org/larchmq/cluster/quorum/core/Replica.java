@@ -44,9 +44,22 @@ final class Replica {
     }
 
     /** The same one with its log opened anew. */
-    Replica(Replica earlier, QuorumLog log) {
+    Replica(Detached earlier, QuorumLog log) {
         this(earlier.identity, log, earlier.box, earlier.outbox, earlier.chance, earlier.options);
         promiseUntil(earlier.promisedUntil);
+    }
+
+    /** A replica without its log. */
+    record Detached(
+            Identity identity,
+            BallotBox box,
+            Outbox outbox,
+            LongSupplier chance,
+            Options options,
+            long promisedUntil) {}
+
+    Detached detached() {
+        return new Detached(identity, box, outbox, chance, options, promisedUntil);
     }
 
     /** What a test may set. */
