@@ -203,6 +203,9 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         Life ended = life;
         tell(); // clients first: nothing is done for them any more
         if (departure != null) departure.over();
+        else if (ended.shard() != null && !ended.quorum().isLeader())
+            LOG.info(
+                    "This broker has lost the leadership: it was paused, overloaded, or disconnected from the other replicas");
         if (leaves) return;
         Runnable close = () -> {
             ended.close();
