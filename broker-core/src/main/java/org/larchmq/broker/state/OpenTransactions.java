@@ -181,6 +181,7 @@ public final class OpenTransactions implements StatePart {
     }
 
     private static boolean isFor(int destinationId, List<StagedMessage> staged) {
+        if (staged instanceof StagedMessages encoded) return encoded.hasMessagesFor(destinationId);
         return staged.stream().anyMatch(message -> message.destinationId() == destinationId);
     }
 

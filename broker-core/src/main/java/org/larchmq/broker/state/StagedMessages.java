@@ -3,10 +3,13 @@ package org.larchmq.broker.state;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 
@@ -30,6 +33,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
     private int decoded;
     private int size;
     private boolean hasFingerprints;
+    private Set<Integer> destinationIds; // null until it is needed
 
     /**
      * Up to {@link #PIECE_MESSAGES} messages. A change makes a new piece.
@@ -62,6 +66,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
         }
         decode(last).add(message);
         hasFingerprints |= message.fingerprint() != null;
+        if (destinationIds != null) destinationIds.add(message.destinationId());
         pieces.set(last, null);
         size++;
         return true;
@@ -70,6 +75,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
     @Override
     public StagedMessage set(int index, StagedMessage message) {
         StagedMessage before = get(index);
+        if (before.destinationId() != message.destinationId()) destinationIds = null;
         rows.set(index % PIECE_MESSAGES, message);
         pieces.set(decoded, null);
         return before;
@@ -87,8 +93,16 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
     @Override
     public void clear() {
         pieces.clear();
+        destinationIds = null;
         rows = new StagedRows();
         size = 0;
+    }
+
+    /** The sweep for unused destinations asks this for each of them, so only the first call reads the messages. */
+    boolean hasMessagesFor(int destinationId) {
+        if (destinationIds == null)
+            destinationIds = stream().map(StagedMessage::destinationId).collect(Collectors.toCollection(HashSet::new));
+        return destinationIds.contains(destinationId);
     }
 
     /** False if no message has a deduplication id. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StagedMessagesTest {
@@ -50,6 +51,24 @@ class StagedMessagesTest {
                 }
                 assertThat(packed).as("seed %d, step %d", seed, step).isEqualTo(model);
             }
+        }
+    }
+
+    @Test
+    void itsDestinationsFollowEveryChange() {
+        Random random = new Random(1);
+        List<StagedMessage> candidates =
+                Stream.generate(() -> any(random)).limit(8).toList();
+        StagedMessages packed = new StagedMessages(7);
+        for (int step = 0; step < 500; step++) {
+            StagedMessage message = candidates.get(random.nextInt(candidates.size()));
+            switch (packed.isEmpty() ? 0 : random.nextInt(3)) {
+                case 0 -> packed.add(message);
+                case 1 -> packed.set(random.nextInt(packed.size()), message);
+                default -> packed.removeIf(message::equals);
+            }
+            for (StagedMessage each : candidates)
+                assertThat(packed.hasMessagesFor(each.destinationId())).isEqualTo(packed.contains(each));
         }
     }
 
