@@ -70,10 +70,10 @@ public final class Subscription {
 
     /**
      * Whether its non-persistent messages go through the log. A graceful stop would append them from memory behind later persistent
-     * ones, which it cannot move atomically. The members of a shared subscription see no common order.
+     * ones, which it cannot move atomically.
      */
     public boolean ordersAcrossDeliveryModes() {
-        return durable && !terms.shared() && has(SubscriptionPolicy.ORDERS_ACROSS_DELIVERY_MODES);
+        return durable && has(SubscriptionPolicy.ORDERS_ACROSS_DELIVERY_MODES);
     }
 
     /** For a subscription without a name, which ends with its consumer. */

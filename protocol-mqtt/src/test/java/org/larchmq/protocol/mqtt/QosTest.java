@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.protocol.mqtt.MqttTestPacket.Type;
 
 class QosTest extends MqttFixture {
@@ -189,9 +190,10 @@ class QosTest extends MqttFixture {
 
     @Test
     void aGracefulRestartKeepsTheOrderAcrossQosLevels() {
-        MqttTestClient member = connect(v5(name + "member").persistent());
-        member.subscribe("$share/group/" + name, 1);
-        member.disconnect();
+        try (var jms =
+                new LarchConnectionFactory("tcp://127.0.0.1:" + broker.broker().port()).createContext()) {
+            jms.createSharedDurableConsumer(jms.createTopic(name), "group").close();
+        }
         publisher().publish(name, "waits in memory for the group", 0);
         publisher().ping();
         MqttTestClient absent = resume();
@@ -209,5 +211,17 @@ class QosTest extends MqttFixture {
             assertThat(IntStream.range(0, 6).mapToObj(i -> client.take().text()))
                     .containsExactly("0", "1", "2", "3", "4", "5");
         }
+    }
+
+    @Test
+    void aGracefulRestartKeepsThatOrderInASharedSubscription() {
+        MqttTestClient member = resume();
+        member.subscribe("$share/group/" + name, 1);
+        member.disconnect();
+        for (int i = 0; i < 6; i++) publisher().publish(name, "" + i, i % 2);
+        restart();
+        MqttTestClient returned = resume();
+        assertThat(IntStream.range(0, 6).mapToObj(i -> returned.take().text()))
+                .containsExactly("0", "1", "2", "3", "4", "5");
     }
 }
