@@ -142,13 +142,6 @@ public final class EdgeConsumer {
         return isExhausted && isAtEnd;
     }
 
-    /** Whether the message with this ID has arrived, and waits for the listener. */
-    public boolean hasPrefetched(long producerId, long sequence) {
-        return queue.stream()
-                .map(each -> each.message.stored())
-                .anyMatch(stored -> stored.producerId() == producerId && stored.sequence() == sequence);
-    }
-
     /** Sets how many more messages the listener takes. Cancels a drain. */
     public void setCredit(int messages) {
         credit = Math.max(0, messages);

@@ -5,8 +5,8 @@ import static org.larchmq.broker.ShardedCluster.await;
 import static org.larchmq.protocol.mqtt.MqttTestClient.v5;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -75,19 +75,100 @@ class OverlapOrderTest extends MqttFixture {
         assertEachArrivesOnceInOrder();
     }
 
-    @Test
-    void aPausedFilterHoldsUpNoOtherAndEndsOnTheNewestValue() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPausedTopicKeepsItsOrderAndHoldsUpNoOther(boolean unsubscribes) {
         attach(2);
         client.subscribe(name + "/a", 1);
-        change(changes -> changes.pause(true, name + ".a", true, true));
+        pause(true);
         publish(2, "/a");
         client.subscribe(name + "/#", 1);
-        publish(1, "/a");
+        publish(1, "/a", "/a", "/b");
         answer(client.receive());
-        client.ping();
-        change(changes -> changes.pause(true, name + ".a", false, true));
+        if (unsubscribes) client.unsubscribe(name + "/a");
+        else pause(false);
         takeRest();
-        assertThat(received).containsExactly(2, 0, 1, 2);
+        assertThat(received).isEqualTo(unsubscribes ? List.of(4, 2, 3) : List.of(4, 0, 1, 2, 3));
+    }
+
+    @Test
+    void aLaggingFilterRepeatsNothingAfterARestart() {
+        attach(2);
+        client.subscribe(name + "/#", 2);
+        client.subscribe(name + "/a", 2);
+        pause(true);
+        publish(4, "/a");
+        takeUntilBacklogIs(4);
+        client.disconnect();
+        restart();
+        pause(false);
+        attach(2);
+        assertEachArrivesOnceInOrder();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFilterTakesOverWhereTheUnsubscribedOneStopped(boolean restarts) {
+        attach(2);
+        client.subscribe(name + "/#", 2);
+        publish(1, "/a");
+        client.subscribe(name + "/a", 2);
+        publish(60, "/a");
+        client.receive();
+        client.unsubscribe(name + "/#");
+        client.disconnect();
+        if (restarts) restart();
+        attach(2);
+        assertEachArrivesOnceInOrder();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLagBeyondTheStandbyLimitLosesNothing(boolean unsubscribes) {
+        attach(100);
+        client.subscribe(name + "/a", 1);
+        client.subscribe(name + "/#", 1);
+        pause(true);
+        publish(1_100, "/a");
+        if (unsubscribes) client.unsubscribe(name + "/a");
+        else pause(false);
+        assertEachArrivesOnceInOrder();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetainedValueFollowsTheBacklogOfAnOlderFilter(boolean unsubscribes) {
+        attach(1);
+        client.subscribe(name + "/a", 1);
+        publish(9, "/a");
+        publisher().publish(message(name + "/a", "9", 1).retained());
+        published.add("/a");
+        client.subscribe(name + "/#", 1);
+        for (int i = 0; i < 5; i++) answer(client.receive());
+        if (unsubscribes) client.unsubscribe(name + "/a");
+        publish(1, "/a");
+        takeRest();
+        assertThat(received).isSorted().endsWith(9, 10);
+    }
+
+    @Test
+    void whatTheSenderHasDroppedDoesNotFollowNewerValuesAfterUnsubscribe() {
+        attach(1);
+        client.subscribe(name + "/a", 1);
+        client.subscribe(name + "/#", 1);
+        client.disconnect();
+        publish(3, "/a");
+        dropBacklog("/a");
+        publish(3, "/a");
+        attach(1);
+        answer(client.receive());
+        client.unsubscribe(name + "/a");
+        takeRest();
+        assertThat(received).endsWith(3, 4, 5);
+    }
+
+    private void pause(boolean isPaused) {
+        change(changes -> changes.pause(true, name + ".a", isPaused, true));
     }
 
     static IntStream seeds() {
@@ -100,7 +181,7 @@ class OverlapOrderTest extends MqttFixture {
     void changingFiltersNeitherReorderNorLoseMessages(int seed) {
         var random = new Random(seed * 0x9E3779B97F4A7C15L);
         int stable = seed % 2 == 0 ? 1 : 0;
-        Map<String, Set<Integer>> owed = new HashMap<>();
+        Map<String, Set<Integer>> owed = new LinkedHashMap<>();
         attach(1 + random.nextInt(4));
         toggle(owed, "/#", 1);
         for (int step = 0; step < 60; step++) {
@@ -111,7 +192,11 @@ class OverlapOrderTest extends MqttFixture {
                     client.disconnect();
                     if (owed.containsKey(filter)) {
                         dropBacklog(filter);
-                        owed.get(filter).clear();
+                        Set<Integer> dropped = Set.copyOf(owed.get(filter));
+                        // the younger filters rely on this one
+                        owed.keySet().stream()
+                                .dropWhile(text -> !text.equals(filter))
+                                .forEach(text -> owed.get(text).removeAll(dropped));
                     }
                     attach(1 + random.nextInt(4));
                 }
@@ -176,9 +261,13 @@ class OverlapOrderTest extends MqttFixture {
     }
 
     private void takeRest() {
-        await("all subscriptions are empty", () -> {
+        takeUntilBacklogIs(0);
+    }
+
+    private void takeUntilBacklogIs(int copies) {
+        await("the subscriptions hold " + copies + " copies", () -> {
             while (answerArrived()) client.ping();
-            return backlog() == 0;
+            return backlog() == copies;
         });
     }
 

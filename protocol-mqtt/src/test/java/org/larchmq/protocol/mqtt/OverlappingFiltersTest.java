@@ -67,4 +67,14 @@ class OverlappingFiltersTest extends MqttFixture {
         publisher().publish(name, "twice", 1);
         assertThat(List.of(client.take().text(), client.take().text())).containsOnly("twice");
     }
+
+    @Test
+    void noLocalOfTheOlderFilterDoesNotWithholdWhatTheYoungerOneWants() {
+        int noLocal = 4;
+        MqttTestClient client = connect(v5(name));
+        client.subscribe(wildcard, 1 | noLocal);
+        client.subscribe(name, 1);
+        client.publish(name, "own", 1);
+        assertThat(takeAll(client)).containsExactly("own");
+    }
 }

@@ -2,7 +2,6 @@ package org.larchmq.protocol.mqtt.flow;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,12 +34,8 @@ final class Deliveries {
     private final int window;
     private final Exchanges exchanges;
     private final Overlaps overlaps;
-    private final OverlapOrder order;
     private final OrderedTasks writes;
     private final Map<Subscription, Offer> waiting = new LinkedHashMap<>(0);
-    /** The messages that {@link #order} has yet to release. */
-    private final Map<Subscription, Offer> held = new HashMap<>(0);
-
     private final Set<OutboundMessage> unwritten = new HashSet<>(0);
     private long unwrittenBytes;
     private boolean isRecheckScheduled;
@@ -50,7 +45,6 @@ final class Deliveries {
         this.window = receiveMaximum == UNSTATED ? DEFAULT_WINDOW : Math.min(receiveMaximum, MAX_WINDOW);
         this.exchanges = new Exchanges(context);
         this.overlaps = new Overlaps(context, exchanges);
-        this.order = new OverlapOrder(context, from -> waiting.put(from, requireNonNull(held.remove(from))));
         this.writes = new OrderedTasks(context);
     }
 
@@ -62,46 +56,28 @@ final class Deliveries {
         return overlaps;
     }
 
-    OverlapOrder order() {
-        return order;
-    }
-
-    void add(Subscription started) {
-        if (!context.services().policy().mergesOverlapping()) return;
-        order.add(started);
-        if (started.filter().isCompleting()) overlaps.addCompleting(started.filter());
-    }
-
     Exchanges exchanges() {
         return exchanges;
     }
 
     /** If so, the subscription offers nothing until it is resumed. */
     boolean isWaiting(Subscription subscription) {
-        return waiting.containsKey(subscription) || held.containsKey(subscription);
+        return waiting.containsKey(subscription);
+    }
+
+    @Nullable
+    Offer waitingOf(Subscription subscription) {
+        return waiting.get(subscription);
     }
 
     void offer(Subscription from, Offer offer) {
-        order.delivered(from, offer);
-        boolean hasCopies = !offer.overlapping().isEmpty();
-        if (hasCopies && overlaps.skip(offer)) return;
-        if (!hasCopies
-                && !holdBack(offer)
-                && hasRoom(offer)
-                && (offer.envelope().qos() == 0 || nextInTurn() == null)) {
-            send(offer);
+        if (!holdBack(from, offer) && hasRoom(offer) && (offer.envelope().qos() == 0 || nextInTurn() == null)) {
+            send(from, offer);
             return;
         }
         offer.message().retainBody();
         context.connection().memory().addOutput(offer.memoryBytes());
-        if (hasCopies) {
-            held.put(from, offer);
-            order.hold(from, offer);
-            scheduleRecheck();
-            sendWaiting();
-        } else {
-            waiting.put(from, offer);
-        }
+        waiting.put(from, offer);
     }
 
     private boolean hasRoom(Offer offer) {
@@ -117,7 +93,7 @@ final class Deliveries {
     void sendWaiting() {
         for (Subscription from = nextInTurn(); from != null; from = nextInTurn()) {
             if (!hasRoom(requireNonNull(waiting.get(from)))) return;
-            send(requireNonNull(take(from)));
+            send(from, requireNonNull(take(from)));
             from.resume();
         }
     }
@@ -126,15 +102,15 @@ final class Deliveries {
     private @Nullable Subscription nextInTurn() {
         if (waiting.isEmpty()) return null;
         for (Map.Entry<Subscription, Offer> each : waiting.entrySet()) {
-            if (!holdBack(each.getValue())) return each.getKey();
+            if (!holdBack(each.getKey(), each.getValue())) return each.getKey();
         }
         return null;
     }
 
-    /** Returns whether a message must wait for other flights. It then looks again later, since flights also end without a packet. */
-    private boolean holdBack(Offer offer) {
+    /** Returns whether a message must wait for other flights or filters. It then looks again later, since flights also end without a packet. */
+    private boolean holdBack(Subscription from, Offer offer) {
         boolean isFull = exchanges.mustHoldBack(offer);
-        if (!isFull && !overlaps.awaitsRedelivery(offer)) return false;
+        if (!isFull && !overlaps.mustWait(from, offer)) return false;
         if (isFull)
             context.services().incidents().deliveriesHeldBack(context.session().clientId());
         scheduleRecheck();
@@ -149,21 +125,17 @@ final class Deliveries {
 
     private void recheck() {
         isRecheckScheduled = false;
-        order.recheck();
         sendWaiting();
-        if (!held.isEmpty()) scheduleRecheck();
     }
 
     private @Nullable Offer take(Subscription from) {
-        Offer offer = held.remove(from);
-        if (offer == null) offer = waiting.remove(from);
-        else order.withdraw(from);
+        Offer offer = waiting.remove(from);
         if (offer != null) context.connection().memory().addOutput(-offer.memoryBytes());
         return offer;
     }
 
-    private void send(Offer offer) {
-        Offer admitted = overlaps.admit(offer);
+    private void send(Subscription from, Offer offer) {
+        Offer admitted = overlaps.admit(from.filter(), offer);
         if (admitted == null) offer.message().closeBody();
         else begin(admitted);
     }
@@ -212,7 +184,6 @@ final class Deliveries {
     void withdraw(Subscription from) {
         drop(from);
         overlaps.remove(from.filter());
-        order.remove(from);
         sendWaiting();
     }
 
@@ -223,7 +194,7 @@ final class Deliveries {
 
     /** Acknowledges the waiting message of an unsubscribed filter, unless an earlier connection has begun its delivery. */
     void discardUnsent(Subscription from) {
-        Offer offer = waiting.getOrDefault(from, held.get(from));
+        Offer offer = waiting.get(from);
         if (offer == null || exchanges.awaits(offer.key())) return;
         drop(from);
         sendWaiting();
@@ -231,7 +202,6 @@ final class Deliveries {
     }
 
     void close() {
-        held.values().forEach(offer -> offer.message().closeBody());
         waiting.values().forEach(offer -> offer.message().closeBody());
         unwritten.forEach(OutboundMessage::closeBody);
     }

@@ -3,6 +3,7 @@ package org.larchmq.protocol.mqtt.flow;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.mqtt.message.OutboundMessage;
 import org.larchmq.protocol.mqtt.packet.Envelope;
@@ -14,7 +15,9 @@ import org.larchmq.protocol.mqtt.session.SessionFilter;
  * A live or retained message for the client.
  *
  * @param envelope without a packet id
- * @param overlapping the other filters for which this copy stands
+ * @param overlapping the other merged filters that match its topic, oldest first
+ * @param series null if no other filter has a copy
+ * @param isRetained whether it is a retained value that a SUBSCRIBE has asked for
  * @param expirationMillis 0 for never
  * @param memoryBytes what it takes while it waits
  * @param acknowledge tells the message's source that it need not be offered again
@@ -25,6 +28,8 @@ record Offer(
         OutboundMessage message,
         Envelope envelope,
         List<SessionFilter> overlapping,
+        StandbyCopies.@Nullable Series series,
+        boolean isRetained,
         long publishedMillis,
         long expirationMillis,
         int memoryBytes,
@@ -36,6 +41,16 @@ record Offer(
 
     Offer withAcknowledge(Runnable other) {
         return new Offer(
-                key, message, envelope, overlapping, publishedMillis, expirationMillis, memoryBytes, other, bodyFailed);
+                key,
+                message,
+                envelope,
+                overlapping,
+                series,
+                isRetained,
+                publishedMillis,
+                expirationMillis,
+                memoryBytes,
+                other,
+                bodyFailed);
     }
 }

@@ -6,31 +6,32 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.protocol.mqtt.message.OutboundMessage;
+import org.larchmq.protocol.mqtt.flow.StandbyCopies.Series;
 import org.larchmq.protocol.mqtt.session.Flight;
 import org.larchmq.protocol.mqtt.session.RedundantCopies;
 import org.larchmq.protocol.mqtt.session.SessionFilter;
+import org.larchmq.protocol.session.EdgeDelivery;
 
 /**
- * Applies {@code mqtt.mergeOverlapping}. Each filter's subscription delivers its own copy of a message, and the first one is sent. The
- * others are acknowledged only when the client has acknowledged that one, so a failure can repeat a message but not lose it.
- * {@link OverlapOrder} decides when a message may be sent.
+ * Applies {@code mqtt.mergeOverlapping}: <em>only the oldest filter that matches a topic sends its messages</em>. That filter has received
+ * every message that the others have, and the session's record tells which it is. So a topic has the order and the QoS guarantees of one
+ * subscription, on any number of shards and after a failover.
+ *
+ * <p>The other copies matter only if the sender is unsubscribed. They wait in {@link StandbyCopies} until the client has acknowledged the
+ * message, and {@link RedundantCopies} remembers those that have yet to arrive by then.
  */
 @NullMarked
 final class Overlaps {
-    /** A subscription may be paused, and must not hold up the others for good. */
-    private static final long MAX_REDELIVERY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     /** A message in flight, with the acknowledgements that the client's answer will cause. */
     private record Sent(RedundantCopies.Run run, List<Runnable> acknowledgements) {}
 
     private final FlowContext context;
     private final Exchanges exchanges;
-    private final long connectedNanos = System.nanoTime();
+    private final StandbyCopies standby = new StandbyCopies();
+    private final Map<SessionFilter, Subscription> started = new HashMap<>(0);
     /** By the key of each copy that has yet to come. */
     private final Map<Flight.Key, Sent> expected = new HashMap<>(0);
     /** Unsubscribed filters that may still redeliver. */
@@ -41,73 +42,131 @@ final class Overlaps {
         this.exchanges = exchanges;
     }
 
-    void addCompleting(SessionFilter filter) {
-        completing.add(filter);
+    StandbyCopies standby() {
+        return standby;
+    }
+
+    void add(Subscription subscription) {
+        SessionFilter filter = subscription.filter();
+        if (!isMerged(filter)) return;
+        started.put(filter, subscription);
+        if (filter.isCompleting()) completing.add(filter);
     }
 
     void remove(SessionFilter filter) {
+        started.remove(filter);
         completing.remove(filter);
     }
 
-    /** The other filters for which a filter's copy can stand. */
-    List<SessionFilter> othersMatching(SessionFilter filter, OutboundMessage message) {
-        if (!context.services().policy().mergesOverlapping() || filter.topics().isShared()) return List.of();
-        boolean isOwn = message.publisher().equals(context.session().clientId());
-        return Stream.concat(
-                        context.session().matching(message.topic()).stream(),
-                        completing.stream().filter(other -> other.topics().matches(message.topic())))
-                .filter(other ->
-                        !other.equals(filter) && !(isOwn && other.options().noLocal()))
+    private boolean isMerged(SessionFilter filter) {
+        return context.services().policy().mergesOverlapping()
+                && !filter.topics().isShared();
+    }
+
+    /** The other active filters that get a topic's messages, oldest first. Not every $ topic reaches the wildcards that match it. */
+    List<SessionFilter> othersMatching(SessionFilter filter, String topic) {
+        if (!isMerged(filter) || topic.startsWith("$")) return List.of();
+        return context.session().matching(topic).stream()
+                .filter(other -> !other.equals(filter))
+                .sorted(SessionFilter.OLDEST_FIRST)
                 .toList();
     }
 
-    /** Whether another subscription is about to redeliver this message under the packet id of an earlier connection. */
-    boolean awaitsRedelivery(Offer offer) {
-        for (SessionFilter other : offer.overlapping()) {
-            if (exchanges.awaits(offer.key().through(other.label())))
-                return !exchanges.awaits(offer.key()) && System.nanoTime() - connectedNanos < MAX_REDELIVERY_WAIT_NANOS;
+    /** Returns the filter that sends in place of this one, if any. */
+    static @Nullable SessionFilter senderFor(SessionFilter filter, List<SessionFilter> others) {
+        if (filter.state() != SessionFilter.State.ACTIVE) return null;
+        for (SessionFilter other : others) {
+            if (other.state() == SessionFilter.State.ACTIVE) return other.isOlderThan(filter) ? other : null;
+        }
+        return null;
+    }
+
+    /** Takes a copy that is not to be sent. */
+    void standBy(SessionFilter sender, Subscription holder, Series series, Flight.Key key, EdgeDelivery copy) {
+        boolean wasAwaited = standby.await(sender);
+        standby.add(sender, holder, series, key.sequence(), copy);
+        Subscription sending = started.get(sender);
+        if (skip(key, copy::acknowledge, run -> true)) standby.takeSent(sender, holder, series, key.sequence());
+        else if (!wasAwaited && sending != null) sending.resumeLater();
+    }
+
+    /** Notes that a filter has no message left. */
+    void drained(SessionFilter filter) {
+        int discarded = standby.drained(filter);
+        if (discarded > 0)
+            context.services().incidents().copiesDiscarded(context.session().clientId(), filter.text(), discarded);
+    }
+
+    /** Whether an earlier message of the topic is still to come from another filter, as it may after SUBSCRIBE and UNSUBSCRIBE. */
+    boolean mustWait(Subscription from, Offer offer) {
+        if (!isMerged(from.filter())) return false;
+        if (awaitsRedelivery(from.filter(), offer.key().topic())) return true;
+        if (!offer.isRetained()) return awaitsRetained(from.filter(), offer);
+        Subscription sender = started.get(senderFor(from.filter(), offer.overlapping()));
+        return sender != null && !sender.catchUpTo(from.filter().subscribedMillis());
+    }
+
+    private boolean awaitsRedelivery(SessionFilter filter, String topic) {
+        for (SessionFilter other : completing) {
+            if (filter.state() == SessionFilter.State.DELETING && !other.isOlderThan(filter)) continue;
+            for (Flight.Key key : other.unanswered()) {
+                if (key.topic().equals(topic) && !exchanges.isOpen(key)) return true;
+            }
         }
         return false;
     }
 
-    /** Returns the offer to send now; null if another copy was sent. */
+    /** Whether a live message would overtake the retained values of a younger filter. */
+    boolean awaitsRetained(SessionFilter filter, Offer offer) {
+        if (offer.isRetained() || filter.state() != SessionFilter.State.ACTIVE) return false;
+        for (SessionFilter other : offer.overlapping()) {
+            boolean isLater = offer.publishedMillis() == 0 || offer.publishedMillis() >= other.subscribedMillis();
+            if (!isLater || other.isOlderThan(filter)) continue;
+            Subscription replaying = started.get(other);
+            if (replaying == null
+                    ? other.retainedAfter() != null
+                    : replaying.owesRetained() && !standby.isFull(replaying)) return true;
+        }
+        return false;
+    }
+
+    /** Returns the offer to send now; null if an unsubscribed filter has sent its message. */
     @Nullable
-    Offer admit(Offer offer) {
-        if (!context.services().policy().mergesOverlapping()) return offer;
-        if (skip(offer)) return null;
-        RedundantCopies.Run run = context.services()
-                .redundantCopies()
-                .sent(
-                        context.session(),
-                        offer.key().topic(),
-                        offer.stamp(),
-                        !offer.overlapping().isEmpty());
-        if (run == null) return offer;
-        List<Runnable> acknowledgements = new ArrayList<>(List.of(offer.acknowledge()));
-        List<Flight.Key> copies = offer.overlapping().stream()
-                .map(other -> offer.key().through(other.label()))
-                .toList();
-        var sent = new Sent(run, acknowledgements);
-        copies.forEach(copy -> expected.put(copy, sent));
+    Offer admit(SessionFilter from, Offer offer) {
+        if (!isMerged(from)) return offer;
+        Flight.Key key = offer.key();
+        if (!exchanges.awaits(key) && skip(key, offer.acknowledge(), RedundantCopies.Run::isCurrent)) return null;
+        Series series = offer.series();
+        RedundantCopies redundant = context.services().redundantCopies();
+        RedundantCopies.Run run = redundant.sent(context.session(), key.topic(), offer.stamp(), series != null);
+        if (run == null || series == null) return offer;
+        var sent = new Sent(run, new ArrayList<>(List.of(offer.acknowledge())));
+        List<Flight.Key> missing = new ArrayList<>();
+        for (SessionFilter other : othersMatching(from, key.topic())) {
+            Subscription holder = started.get(other);
+            EdgeDelivery copy = holder == null ? null : standby.takeSent(from, holder, series, key.sequence());
+            if (copy == null) missing.add(key.through(other.label()));
+            else sent.acknowledgements().add(copy::acknowledge);
+        }
+        missing.forEach(copy -> expected.put(copy, sent));
         return offer.withAcknowledge(() -> {
-            for (Flight.Key copy : copies) {
-                if (expected.remove(copy, sent))
-                    context.services().redundantCopies().add(context.session(), copy, run);
+            for (Flight.Key copy : missing) {
+                if (expected.remove(copy, sent)) redundant.add(context.session(), copy, run);
             }
-            acknowledgements.forEach(Runnable::run);
+            sent.acknowledgements().forEach(Runnable::run);
         });
     }
 
-    /** Returns whether another copy was sent, and if so takes care of this one's acknowledgement. */
-    boolean skip(Offer offer) {
-        if (exchanges.awaits(offer.key())) return false;
-        Sent sent = expected.remove(offer.key());
-        if (sent != null && sent.run().isCurrent()) {
-            sent.acknowledgements().add(offer.acknowledge());
+    /** Returns whether another copy was sent in a run that counts, and if so takes care of this one's acknowledgement. */
+    private boolean skip(Flight.Key key, Runnable acknowledge, Predicate<RedundantCopies.Run> counts) {
+        Sent sent = expected.remove(key);
+        if (sent != null && counts.test(sent.run())) {
+            sent.acknowledgements().add(acknowledge);
             return true;
         }
-        boolean isRedundant = context.services().redundantCopies().remove(context.session(), offer.key());
-        if (isRedundant) offer.acknowledge().run();
+        RedundantCopies.Run run = context.services().redundantCopies().remove(context.session(), key);
+        boolean isRedundant = run != null && counts.test(run);
+        if (isRedundant) acknowledge.run();
         return isRedundant;
     }
 }

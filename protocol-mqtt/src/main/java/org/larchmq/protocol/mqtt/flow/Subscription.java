@@ -19,6 +19,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.mqtt.message.OutboundMessage;
@@ -43,6 +44,7 @@ final class Subscription implements EdgeConsumer.Listener {
 
     private final FlowContext context;
     private final Deliveries deliveries;
+    private final StandbyCopies standby;
     private final SessionFilter filter;
     private final int maxHeld;
     private final Runnable resume = this::resume;
@@ -55,7 +57,13 @@ final class Subscription implements EdgeConsumer.Listener {
 
     private @Nullable EdgeConsumer consumer;
     private @Nullable RetainedReplay replay;
+    /** The messages from before this time have been delivered. */
+    private long reachedMillis;
+    /** The time that another filter's retained values wait for this one to reach. */
+    private long awaitedMillis;
+
     private int held;
+    private int rewinds;
     private boolean isRunning;
     private boolean isRecheckScheduled;
 
@@ -73,6 +81,7 @@ final class Subscription implements EdgeConsumer.Listener {
         this.mayLackUnanswered = filter.isCompleting();
         this.context = context;
         this.deliveries = deliveries;
+        this.standby = deliveries.overlaps().standby();
         this.filter = filter;
         this.maxHeld = deliveries.window() + (filter.topics().isShared() ? 0 : PREFETCH);
     }
@@ -91,14 +100,10 @@ final class Subscription implements EdgeConsumer.Listener {
         return filter;
     }
 
-    boolean hasPrefetched(Flight.Key key) {
-        return requireNonNull(consumer).hasPrefetched(key.producerId(), key.sequence());
-    }
-
     void start() {
         if (isRunning) return;
         isRunning = true;
-        deliveries.add(this);
+        deliveries.overlaps().add(this);
         if (replay == null && filter.retainedAfter() != null) replay = new RetainedReplay(context, this, filter);
         resume();
     }
@@ -120,6 +125,8 @@ final class Subscription implements EdgeConsumer.Listener {
     void unsubscribed() {
         stop();
         filter.retainedAfter(null);
+        standby.discard(this);
+        standby.handOver(filter);
 
         if (context.session().isPersistent() && !filter.topics().isShared())
             filter.unanswered().addAll(context.session().flights().unanswered(filter.label()));
@@ -139,8 +146,44 @@ final class Subscription implements EdgeConsumer.Listener {
         return deliveries.exchanges().hasInterrupted(filter.label());
     }
 
+    /** Requeues copies that were on standby, and all that was prefetched behind them, so that they return in order. */
+    void rewind(List<EdgeDelivery> copies) {
+        rewinds++;
+        requireNonNull(consumer).recall(() -> {
+            copies.forEach(EdgeDelivery::release);
+            rewinds--;
+            resume();
+        });
+    }
+
+    /** Whether retained values have yet to be sent, other than those that wait for their live copies. */
+    boolean owesRetained() {
+        Offer next = deliveries.waitingOf(this);
+        if (next != null && next.isRetained()) return true;
+        return filter.retainedAfter() != null
+                && (!isRunning || replay == null || replay.hasTurn() || replay.awaitsBacklog());
+    }
+
+    /**
+     * Returns whether the backlog from before a time has been sent, and otherwise watches for its end. A subscription that waits for
+     * another one counts as caught up, so that waits cannot form a cycle.
+     */
+    boolean catchUpTo(long millis) {
+        Offer next = deliveries.waitingOf(this);
+        if (reachedMillis >= millis
+                || standby.isFull(this)
+                || (next != null && deliveries.overlaps().awaitsRetained(filter, next))) return true;
+        if (awaitedMillis < millis) resumeLater();
+        awaitedMillis = Math.max(awaitedMillis, millis);
+        return false;
+    }
+
+    void resumeLater() {
+        context.later(resume);
+    }
+
     void resume() {
-        if (!isRunning) return;
+        if (!isRunning || rewinds > 0) return;
         while (!maybeRetained.isEmpty() && canOffer()) Steps.attempt(this::repeatRetained);
         if (replay != null && replay.canBeReplaced()) {
             replay.cancel();
@@ -153,20 +196,12 @@ final class Subscription implements EdgeConsumer.Listener {
         requireNonNull(consumer).setCredit(maxHeld - held);
         if (held >= maxHeld) return;
         if (replay != null && replay.awaitsBacklog()) consumer.drain(replay::caughtUp);
-        else if (deliveries.order().isAwaited(this) && !deliveries.isWaiting(this)) reportWhenEmpty(consumer);
-        else if ((replay != null && replay.hasDeferred()) || hasInterrupted() || mayLackUnanswered)
+        else if ((replay != null && replay.hasDeferred()) || hasInterrupted() || mayLackUnanswered || isAwaited())
             lookForEnd(consumer);
     }
 
-    /** A paused subscription counts as empty, so that it does not hold up the others. */
-    private void reportWhenEmpty(EdgeConsumer open) {
-        long tick = deliveries.order().tick();
-        open.drain(() -> {
-            if (!isReady()) return;
-            deliveries.order().ranEmpty(this, tick);
-            deliveries.sendWaiting();
-            resume();
-        });
+    private boolean isAwaited() {
+        return standby.await(filter) || reachedMillis < awaitedMillis;
     }
 
     /** Every delivery sets the credit anew, so this drain completes only when the subscription delivers nothing for now. */
@@ -174,14 +209,17 @@ final class Subscription implements EdgeConsumer.Listener {
         if (isRecheckScheduled) return;
         open.drain(() -> {
             if (!isReady()) return;
+            reachedMillis = Math.max(reachedMillis, awaitedMillis);
             // a shared subscription has no QoS 2, and its other members may always hold some messages
             if (open.hasDeliveredAll() || filter.topics().isShared()) {
+                deliveries.overlaps().drained(filter);
                 if (replay != null && replay.hasDeferred()) replay.caughtUp();
                 else endInterrupted();
             } else {
                 isRecheckScheduled = true;
                 context.connection().schedule(this::recheck, RECHECK_MILLIS);
             }
+            deliveries.sendWaiting();
             resume();
         });
     }
@@ -217,7 +255,7 @@ final class Subscription implements EdgeConsumer.Listener {
         Address topic = Address.topic(Topics.nameOf(retained.topic()));
         boolean isAllowed =
                 context.services().leadership().allows(context.edge().caller(), Permission.CONSUME, topic);
-        if (!isAllowed || !accepts(message, envelope)) return null;
+        if (!isAllowed || isWithheld(filter, message) || !accepts(message, envelope)) return null;
         var key = Flight.Key.ofRetained(filter.label(), retained);
         Runnable acknowledge = () -> {
             acknowledged.run();
@@ -229,7 +267,9 @@ final class Subscription implements EdgeConsumer.Listener {
                 key,
                 message,
                 envelope,
-                List.of(),
+                deliveries.overlaps().othersMatching(filter, retained.topic()),
+                null,
+                true,
                 retained.publishedMillis(),
                 retained.expirationMillis(),
                 sizeBytes,
@@ -252,7 +292,7 @@ final class Subscription implements EdgeConsumer.Listener {
 
     @Override
     public boolean isReady() {
-        return (replay == null || !replay.hasTurn()) && canOffer();
+        return (replay == null || !replay.hasTurn()) && !standby.isFull(this) && canOffer();
     }
 
     @Override
@@ -270,23 +310,28 @@ final class Subscription implements EdgeConsumer.Listener {
     public void deliver(EdgeDelivery delivery, MessageReader reader, DeliveryBody body) {
         var message = new OutboundMessage(
                 reader, body, filter.topics(), context.edge().timeMillis());
-        List<SessionFilter> overlapping = deliveries.overlaps().othersMatching(filter, message);
-        boolean mayBeRepeated =
-                delivery.deliveryCount() > 1 && context.session().flights().isRecovered();
-        Envelope envelope = envelopeOf(filter, message, mayBeRepeated);
-        for (SessionFilter other : overlapping) {
-            if (other.state() == SessionFilter.State.ACTIVE)
-                envelope = envelope.merge(envelopeOf(other, message, mayBeRepeated));
-        }
+        Trail trail = reader.trail();
+        boolean isRedriven = trail != null && trail.redriven() > 0; // into this subscription only
+        List<SessionFilter> overlapping =
+                isRedriven ? List.of() : deliveries.overlaps().othersMatching(filter, message.topic());
+        StandbyCopies.Series series = overlapping.isEmpty() ? null : StandbyCopies.Series.of(message.topic(), reader);
+        SessionFilter sender = Overlaps.senderFor(filter, overlapping);
+        Envelope envelope = mergedEnvelope(overlapping, message, delivery);
         MessageRef stored = reader.stored();
         var key = new Flight.Key(filter.label(), message.topic(), stored.producerId(), stored.sequence());
-        if (!isUnsubscribed(key) && accepts(message, envelope)) {
+        reachedMillis = Math.max(
+                reachedMillis, Math.min(reader.timestampMillis(), context.edge().timeMillis()));
+        if (envelope != null && sender != null && !deliveries.exchanges().awaits(key)) {
+            deliveries.overlaps().standBy(sender, this, requireNonNull(series), key, delivery);
+        } else if (envelope != null && !isUnsubscribed(key) && accepts(message, envelope)) {
             held++;
             offer(new Offer(
                     key,
                     message,
                     envelope,
                     overlapping,
+                    series,
+                    false,
                     reader.timestampMillis(),
                     reader.expirationMillis(),
                     stored.size(),
@@ -297,6 +342,25 @@ final class Subscription implements EdgeConsumer.Listener {
         }
         if (replay != null && message.retain()) replay.deliveredLive(message.topic(), reader.timestampMillis());
         resume();
+    }
+
+    /** Returns null if none of the filters wants the message. */
+    private @Nullable Envelope mergedEnvelope(
+            List<SessionFilter> overlapping, OutboundMessage message, EdgeDelivery delivery) {
+        boolean mayBeRepeated =
+                delivery.deliveryCount() > 1 && context.session().flights().isRecovered();
+        Envelope merged = isWithheld(filter, message) ? null : envelopeOf(filter, message, mayBeRepeated);
+        for (SessionFilter other : overlapping) {
+            if (isWithheld(other, message)) continue;
+            Envelope wanted = envelopeOf(other, message, mayBeRepeated);
+            merged = merged == null ? wanted : merged.merge(wanted);
+        }
+        return merged;
+    }
+
+    private boolean isWithheld(SessionFilter matching, OutboundMessage message) {
+        return matching.options().noLocal()
+                && message.publisher().equals(context.session().clientId());
     }
 
     private static Envelope envelopeOf(SessionFilter matching, OutboundMessage message, boolean mayBeRepeated) {
@@ -319,7 +383,6 @@ final class Subscription implements EdgeConsumer.Listener {
     /** @throws ProtocolException to dead-letter an oversized message that another member could have taken */
     private boolean accepts(OutboundMessage message, Envelope envelope) {
         String clientId = context.session().clientId();
-        if (filter.options().noLocal() && message.publisher().equals(clientId)) return false;
         if (message.topic().startsWith("$") && !filter.topics().matches(message.topic())) return false;
         if (context.out().fits(message, envelope)) return true;
         context.services().incidents().oversized(clientId, message.topic());

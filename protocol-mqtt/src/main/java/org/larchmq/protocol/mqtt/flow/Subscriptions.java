@@ -214,7 +214,7 @@ final class Subscriptions implements Subscription.Listener {
             }
             if (!(answer instanceof Answer.Refused)) {
                 open.put(filter, subscription);
-                if (!filter.isCompleting()) filter.state(State.ACTIVE);
+                if (!filter.isCompleting()) session.activate(filter);
             }
             done.accept(answer);
         });

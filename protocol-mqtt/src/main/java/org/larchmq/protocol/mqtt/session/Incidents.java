@@ -81,6 +81,15 @@ public final class Incidents {
                     clientId);
     }
 
+    public void copiesDiscarded(String clientId, String sender, int count) {
+        if (isDue("copies"))
+            LOG.warn(
+                    "LMQ911 Overlapping filters of MQTT client '{}' discard {} copies of messages that the older filter '{}' no longer has (mqtt.mergeOverlapping)",
+                    clientId,
+                    count,
+                    sender);
+    }
+
     public long droppedPublications() {
         return droppedPublications;
     }

@@ -7,8 +7,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies that subscriptions have yet to deliver, of messages that their client has acknowledged. A forgotten one is sent again. So is
- * one whose message was followed by an older one of its topic, because the client would otherwise be left with a stale value.
+ * The copies that subscriptions have yet to deliver, of messages that their client has acknowledged. If the filter that sent them is
+ * unsubscribed, a forgotten one is sent again. So is one whose message was followed by an older one of its topic, because the client would
+ * otherwise be left with a stale value.
  */
 @NullMarked
 public final class RedundantCopies {
@@ -76,9 +77,8 @@ public final class RedundantCopies {
         return eldest;
     }
 
-    /** Returns whether the copy is redundant. */
-    public boolean remove(Session session, Flight.Key key) {
-        Run run = copies.isEmpty() ? null : copies.remove(new Copy(session, key));
-        return run != null && run.isCurrent;
+    /** Returns the run in which the copy's message was sent; null if none is known. */
+    public @Nullable Run remove(Session session, Flight.Key key) {
+        return copies.isEmpty() ? null : copies.remove(new Copy(session, key));
     }
 }

@@ -42,6 +42,7 @@ public final class Session {
     /** The unshared filters with wildcards; null after a change. */
     private @Nullable List<SessionFilter> wildcards;
 
+    private long lastRank;
     private boolean hasGap;
     private boolean isEnding;
     private byte @Nullable [] stored;
@@ -163,9 +164,16 @@ public final class Session {
                             + " topic filters; unsubscribe some, use wildcards, or raise mqtt.maxFilters");
         while (!filter.topics().isShared() && services.subscriptions().exists(subscriptionOf(filter)))
             filter.nextGeneration();
+        filter.rank(++lastRank);
         filters.put(filter.text(), filter);
         wildcards = null;
         services.shared().join(filter.topics(), this);
+    }
+
+    /** Notes that a filter's subscription is open. An interrupted SUBSCRIBE may create it after those of later filters. */
+    public void activate(SessionFilter filter) {
+        if (filter.state() == SessionFilter.State.CREATING) filter.rank(++lastRank);
+        filter.state(SessionFilter.State.ACTIVE);
     }
 
     /**
@@ -311,7 +319,7 @@ public final class Session {
                 .putByte(isEnding ? 1 : 0)
                 .putLong(expirySeconds)
                 .putLong(mayExpire ? disconnectedAtMillis : 0) // spares each connection two writes
-                .putList(filters(), SessionFilter::encode);
+                .putList(filters().stream().sorted(SessionFilter.OLDEST_FIRST).toList(), SessionFilter::encode);
         List<Flight.Key> unanswered = filters().stream()
                 .filter(SessionFilter::isCompleting)
                 .flatMap(filter -> filter.unanswered().stream())
@@ -342,6 +350,7 @@ public final class Session {
     private void loadFilter(SessionFilter filter) {
         SessionFilter earlier = filters.get(filter.text());
         if (earlier != null) setAside(earlier);
+        filter.rank(++lastRank);
         filters.put(filter.text(), filter);
     }
 

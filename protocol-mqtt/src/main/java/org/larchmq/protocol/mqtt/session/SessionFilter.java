@@ -1,5 +1,6 @@
 package org.larchmq.protocol.mqtt.session;
 
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -25,11 +26,14 @@ public final class SessionFilter {
     /** @param subscriptionId 0 for none */
     public record Options(int qos, boolean noLocal, boolean retainAsPublished, int subscriptionId) {}
 
+    public static final Comparator<SessionFilter> OLDEST_FIRST = Comparator.comparingLong(filter -> filter.rank);
+
     private final TopicFilter topics;
     private final Set<Flight.Key> unanswered = new LinkedHashSet<>(0);
     private Options options;
     private State state = State.CREATING;
     private int generation = 1;
+    private long rank;
     private @Nullable String retainedAfter;
     private long subscribedMillis;
 
@@ -49,6 +53,15 @@ public final class SessionFilter {
 
     void nextGeneration() {
         generation++;
+    }
+
+    void rank(long position) {
+        rank = position;
+    }
+
+    /** Whether its subscription was created first. The session's record lists the filters in this order. */
+    public boolean isOlderThan(SessionFilter other) {
+        return rank < other.rank;
     }
 
     public TopicFilter topics() {
