@@ -30,6 +30,9 @@ final class ArtemisBroker {
         for (Item free : core.take("min-disk-free")) {
             if (free.bytes() > 0) plan.set("store.reserved", Units.size(free.bytes()), free);
         }
+        core.find("populate-validated-user")
+                .filter(Item::isTrue)
+                .ifPresent(item -> plan.set("security.populateUserId", true, item));
         overrides(sources, plan);
         plugins(core, plan.accounts());
         if (core.take("security-enabled").stream().allMatch(Item::isTrue)) {

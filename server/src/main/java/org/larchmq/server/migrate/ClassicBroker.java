@@ -20,6 +20,9 @@ final class ClassicBroker {
         }
         new ClassicPolicies(broker, virtual).translate(plan);
         new ClassicSecurity(sources, broker, virtual, plan).translate();
+        broker.find("@populateJMSXUserID")
+                .filter(Item::isTrue)
+                .ifPresent(item -> plan.set("security.populateUserId", true, item));
         for (Item connector : broker.take("transportConnectors", "transportConnector"))
             listeners.connector(connector, broker);
         plan.remarks().add("LarchMQ publishes no advisory messages, and always delivers higher priorities first.");

@@ -308,4 +308,18 @@ class MigratedSecurityTest {
                 .contains("tls.certificate")
                 .doesNotContain("network.host");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumersGoOnSeeingTheSender(boolean isOn) throws IOException {
+        for (Migrated migrated : List.of(
+                Migrated.ofText(
+                        directory,
+                        "<broker populateJMSXUserID='" + isOn + "' useAuthenticatedPrincipalForJMSXUserID='true'/>"),
+                artemis("", "", "<populate-validated-user>" + isOn + "</populate-validated-user>"))) {
+            assertThat(migrated.read("larchmq.yaml").contains("security.populateUserId: true"))
+                    .isEqualTo(isOn);
+            assertThat(migrated.problems()).noneMatch(line -> line.contains("populate") || line.contains("JMSXUserID"));
+        }
+    }
 }
