@@ -22,6 +22,7 @@ import org.larchmq.server.monitor.Node;
 /** The one way to call an operation: checks the arguments and the caller's rights, runs it, and records it. Any thread. */
 public final class Gateway {
     private final Services services;
+    private final LegacyImports legacyImports = new LegacyImports();
 
     public Gateway(Services services) {
         this.services = services;
@@ -37,7 +38,10 @@ public final class Gateway {
     public Object call(Operation operation, Caller caller, String token, Map<String, Object> arguments) {
         Call call = NameTranslation.apply(new Call(operation, caller, token, arguments, services));
         boolean isFollower = services.node().phase() == Node.Phase.FOLLOWING;
-        return call(call, isFollower && !call.isLocal());
+        boolean isForLeader = isFollower && !call.isLocal();
+        Object result = call(legacyImports.complete(call, probe -> call(probe, isForLeader)), isForLeader);
+        legacyImports.succeeded(call);
+        return result;
     }
 
     /** Without a leader an operation that reads runs here, and says what this broker knows or why it cannot. */

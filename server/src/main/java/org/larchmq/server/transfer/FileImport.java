@@ -54,8 +54,9 @@ public final class FileImport {
         this.target = target;
         this.firstLine = firstLine;
         this.progress = progress;
-        this.maxMessageBytes =
-                ImportPass.number(client.call(ImportPass.OPERATION, Map.of("dryRun", true)), "maxMessageBytes");
+        // without 'lines', the broker would take this for the command of release 0.4
+        this.maxMessageBytes = ImportPass.number(
+                client.call(ImportPass.OPERATION, Map.of("lines", "", "dryRun", true)), "maxMessageBytes");
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -288,7 +289,28 @@ class MqttStateTest {
                         .hasMessageContaining("'panel'");
             }
             assertThat(broker.items("subscription list")).extracting("lag").containsExactly(5L, 5L, 5L);
+            assertThatTheRequestsOfRelease04AreTrusted(broker, lines);
         }
+    }
+
+    private static void assertThatTheRequestsOfRelease04AreTrusted(AdministeredBroker broker, String lines)
+            throws IOException {
+        var command = broker.addUser("ann", "operator");
+        Map<String, Object> batch = Map.of("lines", lines);
+        Map<String, Object> sessions = Map.of("transfer", "t", "after", RecordBatch.SESSION);
+        command.call("mqtt state read", sessions);
+        assertThatThrownBy(() -> command.call("message import", batch), "after an export")
+                .hasMessageContaining("'panel'");
+        command.call("message import", Map.of("dryRun", true));
+        assertThat(command.call("message import", Map.of("lines", lines, "dryRun", true)))
+                .containsEntry("imported", 5L);
+        assertThatThrownBy(() -> command.call("message import", batch), "before the comparison")
+                .hasMessageContaining("'panel'");
+        command.call("mqtt state read", sessions);
+        assertThat(command.call("message import", batch)).containsEntry("imported", 5L);
+        var script = command.logIn("ann", broker.password);
+        assertThatThrownBy(() -> script.call("message import", batch), "with another token")
+                .hasMessageContaining("'panel'");
     }
 
     @Test
