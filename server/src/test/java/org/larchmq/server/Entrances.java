@@ -82,6 +82,7 @@ final class Entrances implements AutoCloseable {
         jms = factory().createConnection();
         xa = new LarchXAConnectionFactory("tcp://127.0.0.1:" + broker.port()).createXAConnection();
         amqp = new JmsConnectionFactory("amqp://127.0.0.1:" + broker.protocolPort("amqp.port")).createConnection();
+        amqp.start(); // Qpid JMS otherwise delays its open frame, and the broker ends the unfinished handshake
     }
 
     LarchConnectionFactory factory() {

@@ -8,6 +8,7 @@ import static org.larchmq.protocol.mqtt.MqttTestProperty.userProperty;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,8 @@ import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.protocol.mqtt.MqttTestClient;
 import org.larchmq.protocol.mqtt.MqttTestClient.Connect;
 import org.larchmq.protocol.mqtt.MqttTestClient.Publication;
+import org.larchmq.protocol.rocketmq.grpc.RawGrpcClient;
+import org.larchmq.protocol.rocketmq.remoting.RawRemotingClient;
 import org.larchmq.protocol.stomp.StompTestClient;
 import org.larchmq.server.Entrances.Entrance;
 import org.larchmq.server.process.AdminClient;
@@ -129,6 +132,45 @@ class SenderIdentityTest {
             }
             assertThat(stomp.receive().headers()).containsEntry(USER_ID, "ann").doesNotContainValue("forged");
             assertThat(mqtt.take().userProperty(USER_ID)).isEqualTo("ann");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "MESSAGE_SEND")
+    void rocketMqConsumersSeeNoForgedSender(Entrance entrance) throws Exception {
+        for (boolean overGrpc : List.of(false, true)) {
+            String queue = "rocket-" + entrance + overGrpc;
+            stamping.call("destination create", "destination", queue);
+            ENTRANCES.get(stamping).send(entrance, queue, "body", FORGED);
+            assertThat(receiveOverRocketMq(queue, overGrpc))
+                    .containsEntry("colour", "red")
+                    .containsEntry(VERIFIED, "true")
+                    .doesNotContainValue("forged");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void rocketMqConsumersSeeTheUser(boolean overGrpc) throws Exception {
+        String queue = "rocket-" + overGrpc;
+        try (JMSContext sender = factory(stamping, false).createContext("ann", stamping.password)) {
+            sender.createProducer().setProperty(USER_ID, "forged").send(sender.createQueue(queue), "body");
+            assertThat(receiveOverRocketMq(queue, overGrpc)).containsEntry(USER_ID, "ann");
+        }
+    }
+
+    private static Map<String, String> receiveOverRocketMq(String queue, boolean overGrpc) throws Exception {
+        try (var socket =
+                new Socket("127.0.0.1", stamping.protocolPort(overGrpc ? "rocketmq.grpcPort" : "rocketmq.port"))) {
+            socket.setSoTimeout(60_000);
+            return overGrpc
+                    ? new RawGrpcClient(socket, "%QUEUE%" + queue)
+                            .receive(60_000)
+                            .map(2)
+                    : new RawRemotingClient(socket, "%QUEUE%" + queue)
+                            .subscribe("*")
+                            .pull(0)
+                            .properties();
         }
     }
 

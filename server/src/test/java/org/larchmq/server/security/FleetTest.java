@@ -7,7 +7,9 @@ import static org.larchmq.protocol.mqtt.MqttTestClient.v5;
 import jakarta.jms.JMSContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -23,8 +25,11 @@ import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.protocol.mqtt.MqttTestClient;
 import org.larchmq.protocol.mqtt.MqttTestClient.Connect;
 import org.larchmq.protocol.mqtt.MqttTestClient.Publication;
+import org.larchmq.protocol.mqtt.MqttTestProperty;
 import org.larchmq.protocol.stomp.StompTestClient;
 import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.process.AdminClient;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.TlsFiles;
 
@@ -57,6 +62,8 @@ class FleetTest {
             "mqtt.tlsPort=0",
             "stomp.tlsPort=0",
             "amqp.tlsPort=0",
+            "admin.tls=true",
+            "mqtt.mergeOverlapping=true",
             "security.anonymous=false",
             "security.populateUserId=true",
             "tls.certificate=" + OFFICE.issue("localhost").write(directory.resolve("broker.pem")),
@@ -139,6 +146,31 @@ class FleetTest {
         assertThat(main.items("user list")).extracting("user").doesNotContainAnyElementsOf(names);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void mergedFiltersKeepEachTopicInOrderAcrossShards(boolean unsubscribes) throws Exception {
+        String site = "site" + unsubscribes;
+        List<String> topics = List.of("ids/" + site + "/level", "devices/" + site + "/level");
+        int count = 120;
+        try (var hub = connect(
+                        main,
+                        DEVICES.issue("backend"),
+                        v5(site).persistent().with(MqttTestProperty.RECEIVE_MAXIMUM.of(4)));
+                var sensor = connect(main, DEVICES.issue("backend"), v5(""))) {
+            hub.subscribe("+/" + site + "/#", 1);
+            for (int i = 0; i < count; i++) {
+                if (i == (unsubscribes ? 0 : count / 2)) hub.subscribe("+/" + site + "/level", 1);
+                sensor.publish(topics.get(i % 2), Integer.toString(1 + i / 2), 1);
+            }
+            Map<String, Integer> received = new HashMap<>();
+            for (int i = 0; i < count; i++) {
+                if (unsubscribes && i == 10) hub.unsubscribe("+/" + site + "/#");
+                var next = hub.take();
+                assertThat(Integer.valueOf(next.text())).isEqualTo(received.merge(next.topic(), 1, Integer::sum));
+            }
+        }
+    }
+
     @Test
     void aDeviceCannotTakeTheClientIdOfAnother() {
         assertThatThrownBy(
@@ -179,6 +211,28 @@ class FleetTest {
             for (int i = 0; i < 4; i++)
                 assertThat(watcher.take().userProperty("JMSXUserID")).isEqualTo("hub.1");
         }
+    }
+
+    @Test
+    void aBoundCertificateLogsInOverHttpOnlyWithAnAdministrativeRole() throws Exception {
+        assertThatThrownBy(() -> logInOverHttp(DEVICES.issue("door11"))).hasMessageContaining("maps to a user");
+        String office = "ca:cn=office,emailaddress=it@example.com";
+        run("role", "bind", "viewer", office);
+        AdminClient wall = logInOverHttp(OFFICE.issue("wall"));
+        AdminClient stolen = logInOverHttp(OFFICE.issue("laptop"));
+        run("user", "block", "laptop");
+        assertThatThrownBy(() -> stolen.call("destination list", Map.of())).isInstanceOf(AdminException.class);
+        assertThatThrownBy(() -> logInOverHttp(OFFICE.issue("laptop"))).isInstanceOf(AdminException.class);
+        assertThat(wall.call("destination list", Map.of())).containsKey("items");
+        assertThatThrownBy(() -> wall.call("role add", Map.of("role", "own")))
+                .hasMessageContaining("user 'wall' may not");
+        run("role", "unbind", "viewer", office);
+        assertThatThrownBy(() -> wall.call("destination list", Map.of())).isInstanceOf(AdminException.class);
+    }
+
+    private static AdminClient logInOverHttp(TestCertificate own) throws Exception {
+        var tls = TlsFiles.of(own.write(Files.createTempFile(directory, "http", ".pem")), null, trust);
+        return new AdminClient(main.administration.url().replace("127.0.0.1", "localhost"), tls, "").logIn("", "");
     }
 
     @Test
