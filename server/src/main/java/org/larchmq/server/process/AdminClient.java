@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -121,6 +122,11 @@ public record AdminClient(String url, TlsFiles tls, String token, String shard) 
         } catch (SocketTimeoutException e) {
             throw new IOException(
                     url + " did not answer in time. Remedy: check the state before you repeat a change", e);
+        } catch (SocketException e) {
+            throw new IOException(
+                    "the connection to " + url + " failed before an answer: " + e.getMessage()
+                            + ". Remedy: check that this is the admin.port of a broker, and check the state before you repeat a change",
+                    e);
         } catch (SSLException e) {
             throw new IOException("TLS with " + url + " failed: " + explain(e), e);
         } catch (TlsException e) {

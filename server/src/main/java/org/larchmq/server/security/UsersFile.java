@@ -1,13 +1,17 @@
 package org.larchmq.server.security;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.larchmq.broker.access.AccessRules;
@@ -26,10 +30,14 @@ public final class UsersFile implements RuleStore {
         static final Version NO_FILE = new Version("", 0, 0);
     }
 
+    /** Parsing tens of thousands of users takes seconds, so the same text is not parsed twice. */
+    private record Parsed(ByteBuffer digest, AccessRules rules) {}
+
     private final Path file;
     private Version version;
     private volatile AccessRules rules;
     private boolean hasOldHashes;
+    private Parsed last; // null before the file is read or written
 
     /** @throws UsersFileException when the file is there and cannot be used */
     public UsersFile(Path file) {
@@ -70,7 +78,9 @@ public final class UsersFile implements RuleStore {
                 if (lock.tryLock() == null)
                     throw new UsersFileException("another process is changing " + file + ". Remedy: try again");
                 AccessRules changed = change.apply(stored());
-                PrivateFile.write(file, RulesYaml.format(changed));
+                String text = RulesYaml.format(changed);
+                PrivateFile.write(file, text);
+                last = new Parsed(digest(text), changed);
                 rules = changed;
             }
             return CompletableFuture.completedFuture(null);
@@ -83,6 +93,14 @@ public final class UsersFile implements RuleStore {
         }
     }
 
+    private static ByteBuffer digest(String text) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private AccessRules stored() {
         return version() == Version.NO_FILE ? rules : read();
     }
@@ -91,7 +109,9 @@ public final class UsersFile implements RuleStore {
         try {
             String text = TextFiles.read(file, InputLimits.MAX_YAML_BYTES);
             hasOldHashes = text.contains(RulesYaml.OLD_HASH);
-            return RulesYaml.parse(text);
+            ByteBuffer digest = digest(text);
+            if (last == null || !last.digest.equals(digest)) last = new Parsed(digest, RulesYaml.parse(text));
+            return last.rules;
         } catch (CharacterCodingException e) {
             throw new UsersFileException("the users file " + file + " is not UTF-8 text. Remedy: save it as UTF-8");
         } catch (IOException e) {

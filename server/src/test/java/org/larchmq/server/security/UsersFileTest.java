@@ -52,6 +52,19 @@ class UsersFileTest {
     }
 
     @Test
+    void aChangeParsesTheFileOnlyIfSomebodyElseHasEditedIt() {
+        UsersFile users = new UsersFile(file);
+        users.change(rules -> rules.withRole("first")).join();
+        AccessRules written = users.rules();
+        users.change(same -> same).join();
+        assertThat(users.rules()).isSameAs(written);
+
+        new UsersFile(file).change(rules -> rules.withRole("second")).join();
+        users.change(same -> same).join();
+        assertThat(users.rules()).isEqualTo(written.withRole("second"));
+    }
+
+    @Test
     void oldHashesBecomeVerifiersAndAreDropped() throws Exception {
         Files.writeString(file, "users:\n  alice: pbkdf2-sha256$5000$AAAAAAAAAAAAAAAAAAAAAA==$" + HASH);
         new UsersFile(file).secure();
