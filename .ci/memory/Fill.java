@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.jms.extension.Decision;
@@ -28,6 +31,7 @@ import org.larchmq.jms.extension.Outgoing;
  */
 public final class Fill {
     private static final int WINDOW = 2_000;
+    private static final int THREADS = 8;
     private static final int BATCH = 100;
     private static final String LONG = "x".repeat(200);
 
@@ -157,24 +161,29 @@ public final class Fill {
     }
 
     private void verify(LarchConnectionFactory restarted) {
-        JMSContext context = restarted.createContext();
-        int queues = 0;
-        for (var queue : confirmed.entrySet()) {
-            if (++queues % 5_000 == 0) {
-                context.close();
-                context = restarted.createContext();
-            }
-            try (JMSConsumer consumer = context.createConsumer(context.createQueue(queue.getKey()))) {
-                for (int i = 0; i < queue.getValue(); i++) {
-                    if (consumer.receive(60_000) == null) throw new JMSRuntimeException("only " + i + " messages of " + queue);
+        List<String> queues = List.copyOf(confirmed.keySet());
+        inParallel(restarted, queues.size(), (context, index) -> {
+            String queue = queues.get(index);
+            try (JMSConsumer consumer = context.createConsumer(context.createQueue(queue))) {
+                for (int i = 0, expected = confirmed.get(queue); i < expected; i++) {
+                    if (consumer.receive(60_000) == null) throw new JMSRuntimeException("only " + i + " of " + expected + " messages in " + queue);
                 }
             }
-        }
+        });
         // this fails for a subscription that is lost
         if (List.of("subscriptions", "patterns", "selectors").contains(kind)) {
-            for (int i = 0; i < count.get(); i++) context.unsubscribe(kind + i);
+            inParallel(restarted, count.get(), (context, index) -> context.unsubscribe(kind + index));
         }
-        context.close();
+    }
+
+    /** Shares the broker's flushes. Each connection is used briefly, because it keeps the destinations that it has opened. */
+    private static void inParallel(LarchConnectionFactory broker, int steps, ObjIntConsumer<JMSContext> step) {
+        int connections = THREADS + steps / 500;
+        new ForkJoinPool(THREADS).submit(() -> IntStream.range(0, connections).parallel().forEach(first -> {
+            try (JMSContext context = broker.createContext(JMSContext.DUPS_OK_ACKNOWLEDGE)) {
+                for (int index = first; index < steps; index += connections) step.accept(context, index);
+            }
+        })).join();
     }
 
     private enum Undecided implements LocalTransactionListener {
