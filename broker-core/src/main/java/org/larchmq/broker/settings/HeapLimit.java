@@ -16,8 +16,9 @@ public final class HeapLimit {
     public static final HeapLimit NONE = new HeapLimit(0, 100);
 
     public static final String REMEDY =
-            "consume messages, delete unused destinations and subscriptions, or give the broker more"
-                    + " memory (the container's limit, or -Xmx in LARCHMQ_JAVA_OPTS)";
+            "give the broker more memory (the container's limit, or -Xmx in LARCHMQ_JAVA_OPTS), or consume"
+                    + " messages and delete unused destinations and subscriptions, which take heap even when empty"
+                    + " (see deleteUnusedAfter)";
 
     /** Each level includes the restrictions of the lower ones. */
     public enum Level {
