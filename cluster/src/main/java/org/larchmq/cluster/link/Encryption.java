@@ -64,7 +64,8 @@ final class Encryption {
                 ? "the broker at " + peer + " does not accept the certificate that it was shown"
                 : peer + " is not accepted as a member (" + message + ")";
         return what + ". Remedy: use certificates for server and client authentication that tls.trust signs and"
-                + " cluster.members names, on all brokers";
+                + " cluster.members names, on all brokers. After a renewal, run 'larchmq check certificate' on"
+                + " each broker, and follow its remedy";
     }
 
     private static boolean isOutOfDate(Throwable failure) {

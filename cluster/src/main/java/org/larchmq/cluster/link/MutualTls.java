@@ -56,8 +56,11 @@ public final class MutualTls {
         if (failure.isEmpty()) return;
         throw rejected(
                 failure.get(),
-                "restore the previous files. To change the CA, first add it to tls.trust on all brokers, and"
-                        + " replace the certificates a minute later; to change names, list them in cluster.members");
+                "if the other brokers already use such files, restart this broker. To change the CA or a self-signed"
+                        + " certificate, first add it to tls.trust on all brokers, with their old certificates in place, and"
+                        + " replace the certificates a minute later; a broker that started with the new files recovers at"
+                        + " that second step. If the old files are lost, restart all brokers with the new ones."
+                        + " To change names, list them in cluster.members");
     }
 
     private static boolean permitsBothRoles(Tls tls) {

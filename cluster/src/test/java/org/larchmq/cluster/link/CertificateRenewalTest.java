@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsFiles;
 
 @Tag("slow")
@@ -60,6 +61,41 @@ class CertificateRenewalTest {
         install(next, next);
         tls.reload();
         assertThat(tls.context()).isNotSameAs(before);
+    }
+
+    @Test
+    void eachRemedyReunitesBrokersThatStartedWithDifferentFiles() throws Exception {
+        TlsFiles old = SelfSigned.write(directory.resolve("old"), List.of("a.test"), 1);
+        TlsFiles next = SelfSigned.write(directory.resolve("next"), List.of("a.test"), 1);
+        install(old, old);
+        MutualTls running = start();
+        install(next, next);
+        MutualTls restarted = start();
+        assertThat(canLink(running, restarted)).isFalse();
+        assertThatThrownBy(running::reload).hasMessageContaining("restart all brokers");
+        assertThat(canLink(start(), restarted)).isTrue();
+
+        install(old, old, next);
+        running.reload();
+        assertThatThrownBy(restarted::reload)
+                .hasMessageContainingAll("restart this broker", "recovers at that second step");
+        assertThat(canLink(running, start())).isTrue();
+
+        install(next, old, next);
+        running.reload();
+        restarted.reload();
+        assertThat(canLink(running, restarted)).isTrue();
+    }
+
+    private MutualTls start() throws Exception {
+        return new MutualTls(TlsFiles.of(directory.resolve("own"), null, directory.resolve("trust")), List.of());
+    }
+
+    private static boolean canLink(MutualTls dialing, MutualTls accepting) {
+        return HandshakeRehearsal.failure(
+                        new Tls(dialing.context(), null, null, List.of()),
+                        new Tls(accepting.context(), null, null, List.of()))
+                .isEmpty();
     }
 
     private void installServerOnlyCertificate(String password) throws Exception {

@@ -243,6 +243,9 @@ final class Checks {
                 unusable
                         ? "The certificate's files cannot be used: " + certificate.trouble()
                         : "The certificate is valid until " + certificate.expires() + why,
-                "Replace the files of tls.certificate and tls.key; no restart is needed");
+                unusable
+                        ? "Resolve the problem that the detail describes; the broker rereads its TLS files every 10 seconds"
+                        : "Replace the files of tls.certificate and tls.key; no restart is needed. Add a new CA or self-signed"
+                                + " certificate to tls.trust on all brokers, and to the clients' trust, a minute earlier");
     }
 }

@@ -79,7 +79,8 @@ class ClusterTlsTest {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(TestBrokers.run("check", "certificate", data))
-                        .contains("exit code 2", "would disconnect this broker"));
+                        .contains("exit code 2", "would disconnect this broker")
+                        .doesNotContain("Replace the files"));
         assertThat(TestBrokers.run("stop", data)).contains("exit code 1", "would lose its quorum");
 
         Path properties = RunningBroker.fileIn(broker.data);
