@@ -279,7 +279,7 @@ limits:
   # maxHeapPercent: 70
 
   ## Maximum number of queues, topics and wildcard patterns together, and of durable subscriptions.
-  ## The default is at most one per 8 KiB of heap.
+  ## The default is at most one per 10 KiB of heap.
   # maxDestinations: 100000
 
   ## Maximum open consumers per connection.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum HeapDefault {
     CONNECTIONS("network.maxConnections", 12_000, 64 << 10),
-    DESTINATIONS("limits.maxDestinations", 100_000, 8 << 10),
+    DESTINATIONS("limits.maxDestinations", 100_000, 10 << 10),
     SCHEDULED("schedule.max", 10_000_000, 256),
     TRANSACTIONAL("transactional.max", 1_000_000, 2 << 10),
     MQTT_SESSIONS("mqtt.maxSessions", 100_000, 8 << 10),

@@ -23,7 +23,7 @@ class SmallMemoryTest {
         BrokerSettings settings = load(Given.parse("schedule.max=10000000"), Given.parse("limits.maxHeapPercent=50"))
                 .fitToHeap(160 << 20)
                 .brokerSettings(Path.of("data"), Authenticator.anonymousOnly());
-        assertThat(settings.limits().maxDestinations()).isEqualTo(20_480);
+        assertThat(settings.limits().maxDestinations()).isEqualTo(16_384);
         assertThat(settings.network().maxConnections()).isEqualTo(2_560);
         assertThat(settings.store().tailMemoryBytes()).isEqualTo(11 << 20);
         assertThat(settings.schedule().max()).isEqualTo(10_000_000);
