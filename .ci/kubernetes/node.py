@@ -144,6 +144,6 @@ class Node:
             directory = self.plane.work / f"volumes/{number}"
             (directory / "lost+found").mkdir(mode=0o700, parents=True)
             self.plane.call("POST", "/api/v1/persistentvolumes", {"metadata": {"name": f"volume-{number}"}, "spec": {
-                "capacity": {"storage": "20Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": str(directory)},
+                "capacity": {"storage": "40Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": str(directory)},
                 "nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [
                     {"key": "kubernetes.io/hostname", "operator": "In", "values": ["node"]}]}]}}}})

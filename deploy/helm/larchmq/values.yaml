@@ -13,7 +13,7 @@ bootstrap: false
 # Further shards by name, each a StatefulSet; the top-level values describe the shard "main". For example:
 #   b: {replicas: 3, bootstrap: true, storage: {size: 100Gi}}
 # A shard has its own replicas (required), bootstrap and maintenance. It inherits all other values, and may override image,
-# storage, resources, nodeSelector, tolerations, javaOptions and settings.
+# storage, resources, nodeSelector, tolerations, priorityClassName, javaOptions and settings.
 shards: {}
 
 # A Secret with tls.crt, tls.key and ca.crt. The certificate is for servers and clients, and has the names
@@ -33,6 +33,7 @@ webSocketPorts: {}
 
 clusterDomain: cluster.local
 
+# Kubernetes forbids an upgrade that changes these: see "Grow the volumes" in docs/operate/kubernetes.md.
 storage:
   size: 20Gi
   # Empty for the default class.
@@ -52,8 +53,10 @@ resources:
 spreadOver: kubernetes.io/hostname
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
 
 # Further settings of docs/reference/configuration.md, as texts, such as limits.maxMessage: 16MiB
+# An empty text removes a setting. The services follow the ports that are set here.
 settings: {}
 
 # Ordinals of the pods that start without a broker, for `cluster recover`, `repair` or a restore, such as [0, 2].

@@ -1,12 +1,16 @@
 {{- define "larchmq.statefulSet" -}}
 {{- $domain := include "larchmq.domain" . }}
+{{- $ports := include "larchmq.ports" . | fromJson }}
+{{- if ne (toJson $ports) (include "larchmq.ports" (dict "Values" .Main)) }}
+{{- fail (printf "all shards share the services: move the ports and protocols from shards.%s.settings to settings" .Shard) }}
+{{- end }}
 {{- $seeds := list }}
 {{- range until (int .Values.replicas) }}
-{{- $seeds = append $seeds (printf "%s-%d.%s:5682" (include "larchmq.shardName" $) . $domain) }}
+{{- $seeds = append $seeds (printf "%s-%d.%s:%v" (include "larchmq.shardName" $) . $domain $ports.links) }}
 {{- end }}
 {{- if .Shard }}
 {{- range until (int .Main.replicas) }}
-{{- $seeds = append $seeds (printf "%s-%d.%s:5682" (include "larchmq.name" $) . $domain) }}
+{{- $seeds = append $seeds (printf "%s-%d.%s:%v" (include "larchmq.name" $) . $domain $ports.links) }}
 {{- end }}
 {{- end -}}
 apiVersion: apps/v1
@@ -40,6 +44,9 @@ spec:
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       securityContext: {{- required "podSecurityContext is missing: upgrade with --reset-then-reuse-values" .Values.podSecurityContext | toYaml | nindent 8 }}
       {{- if .Values.spreadOver }}
       affinity:
@@ -95,7 +102,7 @@ spec:
             {{- range $protocol, $port := .Values.webSocketPorts }}
             - --set={{ $protocol }}.webSocketTlsPort={{ $port }}
             {{- end }}
-            {{- range $name, $value := .Values.settings }}
+            {{- range $name, $value := include "larchmq.settings" . | fromJson }}
             - {{ printf "--set=%s=%v" $name $value | quote }}
             {{- end }}
           envFrom:
@@ -111,25 +118,8 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
-            - {name: admin, containerPort: 5681}
-            - {name: links, containerPort: 5682}
-            - {name: clients, containerPort: 5683}
-            - {name: jgroups, containerPort: 5684}
-            {{- if has "amqp" (.Values.protocols | default list) }}
-            - {name: amqps, containerPort: 5671}
-            {{- end }}
-            {{- if has "rocketmq" (.Values.protocols | default list) }}
-            - {name: rocketmq, containerPort: 9877}
-            - {name: rocketmq-grpc, containerPort: 8082}
-            {{- end }}
-            {{- if has "stomp" (.Values.protocols | default list) }}
-            - {name: stomps, containerPort: 61612}
-            {{- end }}
-            {{- if has "mqtt" (.Values.protocols | default list) }}
-            - {name: mqtts, containerPort: 8883}
-            {{- end }}
-            {{- range $protocol, $port := .Values.webSocketPorts }}
-            - {name: {{ $protocol }}-wss, containerPort: {{ $port }}}
+            {{- range $name := concat (list "admin" "links" "clients" "jgroups") (keys $ports | sortAlpha) | uniq }}
+            - {name: {{ $name }}, containerPort: {{ get $ports $name }}}
             {{- end }}
           # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
           # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
