@@ -1,13 +1,16 @@
 # The distribution as an image. In a freshly unpacked archive, or in server/target/larchmq of a built checkout:
 #   docker build -f deploy/Dockerfile -t larchmq:0.5.0 .
 
+# Podman has no default registry: add --build-arg BASE_IMAGE=REGISTRY/library/eclipse-temurin:25-jre
+ARG BASE_IMAGE=eclipse-temurin:25-jre
+
 # Permissions change in a stage of its own, because a layer stores each changed file again.
-FROM eclipse-temurin:25-jre AS distribution
+FROM $BASE_IMAGE AS distribution
 COPY . /opt/larchmq
 COPY deploy/container.yaml /opt/larchmq/conf/larchmq.yaml
 RUN rm -f /opt/larchmq/lib/classes-*.jsa* && chmod -R u=rwX,go=rX /opt/larchmq && chmod 755 /opt/larchmq/bin/larchmq
 
-FROM eclipse-temurin:25-jre
+FROM $BASE_IMAGE
 # The primary group is 0, like that of the users that OpenShift assigns. Mode 1777 lets any uid create its data directory.
 RUN groupadd --gid 10001 larchmq \
     && useradd --uid 10001 --gid 0 --groups larchmq --no-log-init --home-dir /tmp --no-create-home larchmq \

@@ -44,7 +44,7 @@ def configure_podman(work: Path) -> None:
 
 def import_base(distribution: Path) -> None:
     """Provides the local base image under the name that a distribution's Dockerfile asks for."""
-    name = re.search(r"^FROM (?:--\S+ )*(\S+)", (distribution / "deploy/Dockerfile").read_text(), re.M)[1]
+    name = re.search(r"^(?:ARG BASE_IMAGE=|FROM )(\S+)", (distribution / "deploy/Dockerfile").read_text(), re.M)[1]
     shell(f"""
         podman image exists java-base ||
             podman import --quiet --change 'ENV JAVA_HOME={trees.JAVA_HOME}' \

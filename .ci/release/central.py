@@ -5,6 +5,7 @@ import sys
 import time
 import uuid
 from contextlib import contextmanager
+from http.client import HTTPException
 from pathlib import Path
 from typing import Iterator
 from urllib.error import HTTPError
@@ -17,6 +18,10 @@ REQUIRED_ELEMENTS = ["name", "description", "url", "licenses/license/name", "lic
                      "developers/developer/email", "scm/url", "scm/connection", "scm/developerConnection"]
 POM_NAMESPACE = {"": "http://maven.apache.org/POM/4.0.0"}
 WAIT_SECONDS = 30 * 60
+
+
+class TransientError(ReleaseError):
+    """A request failed, but may succeed if it is repeated."""
 
 
 def check_requirements(repository: Path) -> None:
@@ -63,8 +68,12 @@ def _upload(bundle: Path) -> str:
 def _await_state(deployment: str, *expected: str) -> None:
     deadline = time.monotonic() + WAIT_SECONDS
     while True:
-        status = json.loads(_request("POST", f"status?id={deployment}"))
-        state = status["deploymentState"]
+        try:
+            status = json.loads(_request("POST", f"status?id={deployment}"))
+            state = status["deploymentState"]
+        except (TransientError, ValueError, KeyError) as failure:
+            print(f"Cannot read the status of deployment {deployment}: {failure}", file=sys.stderr)
+            state = "in an unknown state"
         if state in expected:
             return
         if state == "FAILED":
@@ -84,6 +93,7 @@ def _request(method: str, path: str, body: bytes | None = None, content_type: st
             return response.read().decode().strip()
     except HTTPError as error:
         detail = "Check CENTRAL_USERNAME and CENTRAL_PASSWORD." if error.code == 401 else error.read(4096).decode(errors="replace")
-        raise ReleaseError(f"{method} {url} failed with status {error.code}. {detail}") from None
-    except OSError as error:
-        raise ReleaseError(f"{method} {url} failed: {error}") from None
+        kind = TransientError if error.code >= 500 or error.code in (404, 408, 429) else ReleaseError
+        raise kind(f"{method} {url} failed with status {error.code}. {detail}") from None
+    except (OSError, HTTPException) as error:
+        raise TransientError(f"{method} {url} failed: {error}") from None

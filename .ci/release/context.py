@@ -24,6 +24,7 @@ PARAMETERS = {
     "SOURCE_URL": _URL,
     "MAINTAINER_NAME": (r"[^<>\n]+", "the name of a person or team"),
     "MAINTAINER_EMAIL": (r"[^\s<>@]+@[^\s<>@]+", "an email address"),
+    "BASE_IMAGE": (r"[a-z0-9-]+[.:][a-z0-9.:-]+/\S+", "the full name of the base image, as HOST/PATH:TAG"),
     "IMAGE_REPOSITORY": _REPOSITORY,
     "CHART_REPOSITORY": _REPOSITORY,
     "CENTRAL_URL": _URL,

@@ -22,7 +22,7 @@ def build_image() -> None:
     labels = {"version": VERSION, "url": parameter("PROJECT_URL"), "source": parameter("SOURCE_URL")}
     with tempfile.TemporaryDirectory(prefix="larchmq-image-") as home:
         run("tar", "-xpzf", output_of("build", DOWNLOADS / f"larchmq-{VERSION}.tar.gz"), "-C", home)
-        run("podman", "build", "--network=none", "-f", "deploy/Dockerfile", "-t", image,
+        run("podman", "build", "--network=none", "-f", "deploy/Dockerfile", "-t", image, f"--build-arg=BASE_IMAGE={parameter('BASE_IMAGE')}",
             *(f"--label=org.opencontainers.image.{name}={value}" for name, value in labels.items()), ".", cwd=f"{home}/larchmq-{VERSION}")
     run("podman", "run", "--rm", "--network=none", image, "quickstart")
     architecture = run("podman", "image", "inspect", "--format={{.Architecture}}", image, stdout=PIPE).strip()

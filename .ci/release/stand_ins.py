@@ -32,6 +32,7 @@ class Central(HTTPServer):
         tls.load_cert_chain("certificate.pem", "key.pem")
         self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.states: list[str] = []  # indexed by deployment ID
+        self.status_faults = [(502, ""), (429, ""), (200, "<html>Maintenance</html>")]  # the first replies to status requests
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
@@ -47,6 +48,8 @@ class _CentralHandler(BaseHTTPRequestHandler):
             Path(f"deployment-{len(states)}.zip").write_bytes(part.get_payload(decode=True))
             states.append("VALIDATING")
             self.reply(201, str(len(states) - 1))
+        elif call.startswith("status?id=") and self.server.status_faults:
+            self.reply(*self.server.status_faults.pop())
         elif call.startswith("status?id="):
             deployment = int(call.removeprefix("status?id="))
             state = states[deployment]

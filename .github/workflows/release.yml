@@ -21,6 +21,7 @@ env:
   PROJECT_URL: ${{ vars.PROJECT_URL || format('{0}/{1}', github.server_url, github.repository) }}
   MAINTAINER_NAME: ${{ vars.MAINTAINER_NAME }}
   MAINTAINER_EMAIL: ${{ vars.MAINTAINER_EMAIL }}
+  BASE_IMAGE: ${{ vars.BASE_IMAGE }}
   IMAGE_REPOSITORY: ${{ vars.IMAGE_REPOSITORY }}
   CHART_REPOSITORY: ${{ vars.CHART_REPOSITORY }}
   CENTRAL_URL: ${{ vars.CENTRAL_URL }}
