@@ -21,13 +21,7 @@
 {{- $_ := set $ports (print $protocol "-wss") $port }}
 {{- end }}
 {{- range $setting, $name := include "larchmq.portNames" . | fromYaml }}
-{{- $port := get $settings $setting | default "auto" }}
-{{- if ne $port "auto" }}
-{{- if or (lt (atoi $port) 1) (gt (atoi $port) 65535) }}
-{{- fail (printf "a service needs a fixed port: set %s in settings to a number from 1 to 65535, or remove it" $setting) }}
-{{- end }}
-{{- $_ := set $ports $name (atoi $port) }}
-{{- end }}
+{{- with get $settings $setting | atoi }}{{ $_ := set $ports $name . }}{{ end }}
 {{- end }}
 {{- toJson $ports }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{/*
-A warning per value that the chart does not read, as YAML comments. The schema cannot refuse them: existing values files
+A warning per value that the chart does not read or the services cannot follow, as YAML comments. The schema cannot refuse them: existing values files
 have keys of their own, for YAML anchors or for the conditions of a parent chart.
 */}}
 {{- define "larchmq.warnings" -}}
@@ -15,6 +15,12 @@ have keys of their own, for YAML anchors or for the conditions of a parent chart
 {{- range $path, $values := $shards }}
 {{- include "larchmq.unknownKeys" (list (print $path "storage.") $values.storage (list "size" "className")) }}
 {{- include "larchmq.unknownKeys" (list (print $path "resources.") $values.resources (list "requests" "limits" "claims")) }}
+{{- range $setting := include "larchmq.portNames" $ | fromYaml | keys | sortAlpha | concat (list "network.protocols") }}
+{{- $value := get ($values.settings | default dict) $setting | default "" | toString }}
+{{- if and $value (or (eq $value "0") (ne $value (get ($.Values.settings | default dict) $setting | toString))) }}
+# WARNING: the services do not follow {{ $path }}settings.{{ $setting }}. Give all shards the same fixed ports in the top-level settings.
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 

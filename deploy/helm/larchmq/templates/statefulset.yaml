@@ -1,16 +1,14 @@
 {{- define "larchmq.statefulSet" -}}
 {{- $domain := include "larchmq.domain" . }}
 {{- $ports := include "larchmq.ports" . | fromJson }}
-{{- if ne (toJson $ports) (include "larchmq.ports" (dict "Values" .Main)) }}
-{{- fail (printf "all shards share the services: move the ports and protocols from shards.%s.settings to settings" .Shard) }}
-{{- end }}
+{{- $mainPorts := include "larchmq.ports" (dict "Values" .Main) | fromJson }}
 {{- $seeds := list }}
 {{- range until (int .Values.replicas) }}
 {{- $seeds = append $seeds (printf "%s-%d.%s:%v" (include "larchmq.shardName" $) . $domain $ports.links) }}
 {{- end }}
 {{- if .Shard }}
 {{- range until (int .Main.replicas) }}
-{{- $seeds = append $seeds (printf "%s-%d.%s:%v" (include "larchmq.name" $) . $domain $ports.links) }}
+{{- $seeds = append $seeds (printf "%s-%d.%s:%v" (include "larchmq.name" $) . $domain $mainPorts.links) }}
 {{- end }}
 {{- end -}}
 apiVersion: apps/v1
