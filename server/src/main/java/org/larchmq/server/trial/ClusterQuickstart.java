@@ -46,7 +46,7 @@ public final class ClusterQuickstart {
         String url = "failover:(" + a.url() + ")";
         sandbox.sample("SendOrders", url, FIRST_ORDERS);
         List<ReceivedOrder> received =
-                new ArrayList<>(ReceivedOrder.in(sandbox.sample("ReceiveOrders", url, RECEIVED_BEFORE)));
+                new ArrayList<>(ReceivedOrder.receive(sandbox, url, RECEIVED_BEFORE, RECEIVED_BEFORE));
         tell("SendOrders sent " + FIRST_ORDERS + " orders to " + url + ",\nand ReceiveOrders received orders 1 to "
                 + RECEIVED_BEFORE + ".");
 
@@ -68,7 +68,7 @@ public final class ClusterQuickstart {
                 + " ms. SendOrders saw no error and continued; its longest send() took " + sending.longestPauseMillis()
                 + " ms.");
 
-        receiveRest(sandbox, url(left), received);
+        received.addAll(ReceivedOrder.receive(sandbox, url(left), ORDERS - received.size(), ORDERS));
         check(received);
         tell("ReceiveOrders, run again, received orders " + (RECEIVED_BEFORE + 1) + " to " + ORDERS
                 + ": in order, none missing, none twice.");
@@ -93,16 +93,6 @@ public final class ClusterQuickstart {
         for (ClusterBroker broker : all) broker.awaitReady();
         ClusterBroker.awaitInStep(all);
         return all;
-    }
-
-    /** ReceiveOrders ends after a second without an order. On a busy machine that does not show that the queue is empty. */
-    private static void receiveRest(Sandbox sandbox, String url, List<ReceivedOrder> received)
-            throws InterruptedException {
-        List<ReceivedOrder> more;
-        do {
-            more = ReceivedOrder.in(sandbox.sample("ReceiveOrders", url, ORDERS));
-            received.addAll(more);
-        } while (!more.isEmpty() && received.size() < ORDERS);
     }
 
     /** Waits until one of them leads. */

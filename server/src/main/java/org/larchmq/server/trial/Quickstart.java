@@ -41,7 +41,7 @@ public final class Quickstart {
         tell("A second program sent " + ORDERS
                 + " orders to the queue 'orders'. Each send() returned when its order was on disk (fdatasync).");
 
-        List<ReceivedOrder> before = ReceivedOrder.in(sandbox.sample("ReceiveOrders", url, RECEIVED_BEFORE));
+        List<ReceivedOrder> before = ReceivedOrder.receive(sandbox, url, RECEIVED_BEFORE, RECEIVED_BEFORE);
         check(before, 1, RECEIVED_BEFORE);
         tell("A third program received and acknowledged orders " + numbers(before) + ", and ended. "
                 + (ORDERS - RECEIVED_BEFORE) + " orders are left.");
@@ -55,7 +55,7 @@ public final class Quickstart {
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
         tell("It was restarted on the same data, and was ready after " + millis + " ms, JVM included.");
 
-        List<ReceivedOrder> after = ReceivedOrder.in(sandbox.sample("ReceiveOrders", newUrl, ORDERS));
+        List<ReceivedOrder> after = ReceivedOrder.receive(sandbox, newUrl, ORDERS - RECEIVED_BEFORE, ORDERS);
         check(after, RECEIVED_BEFORE + 1, ORDERS);
         tell("The third program, run again, received orders " + numbers(after) + ", and then the queue was empty.\n"
                 + redeliveries(after));
