@@ -87,6 +87,15 @@ class LauncherOptionsTest {
         assertThat(launch(overwritten, "status", Map.of(), 1)).contains("more than one release", "Remedy");
     }
 
+    @Test
+    void theInstallationIsFoundThroughALinkedDirectory() throws Exception {
+        Path installed = install("installed");
+        Path linked = Files.createDirectory(root.resolve("linked"));
+        for (String name : List.of("bin", "java"))
+            Files.createSymbolicLink(linked.resolve(name), installed.resolve(name));
+        assertThat(launch(linked, "status", Map.of(), 0)).contains(installed.toRealPath() + "/lib");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0::/, memory.max",
