@@ -1091,6 +1091,20 @@ paths:
           description: Only messages with this original destination.
           type: string
           maxLength: 8192
+      - name: originSubscription
+        in: query
+        required: false
+        schema:
+          description: Only dead letters of subscriptions with this name; empty for non-durable ones without a name.
+          type: string
+          maxLength: 8192
+      - name: originClient
+        in: query
+        required: false
+        schema:
+          description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+          type: string
+          maxLength: 8192
       - name: about
         in: query
         required: false
@@ -1673,6 +1687,14 @@ paths:
                   description: Only messages with this original destination.
                   type: string
                   maxLength: 8192
+                originSubscription:
+                  description: Only dead letters of subscriptions with this name; empty for non-durable ones without a name.
+                  type: string
+                  maxLength: 8192
+                originClient:
+                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+                  type: string
+                  maxLength: 8192
                 about:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
@@ -1765,6 +1787,14 @@ paths:
                   maxLength: 8192
                 origin:
                   description: Only messages with this original destination.
+                  type: string
+                  maxLength: 8192
+                originSubscription:
+                  description: Only dead letters of subscriptions with this name; empty for non-durable ones without a name.
+                  type: string
+                  maxLength: 8192
+                originClient:
+                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
                   type: string
                   maxLength: 8192
                 about:
@@ -1864,6 +1894,14 @@ paths:
                   description: Only messages with this original destination.
                   type: string
                   maxLength: 8192
+                originSubscription:
+                  description: Only dead letters of subscriptions with this name; empty for non-durable ones without a name.
+                  type: string
+                  maxLength: 8192
+                originClient:
+                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+                  type: string
+                  maxLength: 8192
                 about:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
@@ -1943,6 +1981,14 @@ paths:
                   maxLength: 8192
                 origin:
                   description: Only messages with this original destination.
+                  type: string
+                  maxLength: 8192
+                originSubscription:
+                  description: Only dead letters of subscriptions with this name; empty for non-durable ones without a name.
+                  type: string
+                  maxLength: 8192
+                originClient:
+                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
                   type: string
                   maxLength: 8192
                 about:
@@ -6100,6 +6146,7 @@ components:
       - queue
       - origin
       - subscription
+      - client
       - messages
       - reason
       - cause
@@ -6111,6 +6158,8 @@ components:
         origin:
           type: string
         subscription:
+          type: string
+        client:
           type: string
         messages:
           type: integer
@@ -7844,6 +7893,7 @@ components:
       - consumer
       - redriven
       - rootCause
+      - client
       properties:
         origin:
           type: string
@@ -7863,6 +7913,8 @@ components:
         redriven:
           type: integer
         rootCause:
+          type: string
+        client:
           type: string
     Transaction:
       type: object

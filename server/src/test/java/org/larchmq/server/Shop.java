@@ -5,6 +5,8 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.XAJMSContext;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -83,6 +85,27 @@ public final class Shop implements AutoCloseable {
         context.createSharedDurableConsumer(context.createTopic(topic), name).close();
         context.createProducer().send(context.createTopic(topic), "price");
         context.commit();
+    }
+
+    /** Leaves one dead letter of each client's durable subscription with that name. An empty client ID stands for none. */
+    public void deadLetterInSubscriptions(String topic, String name, String... clientIds) {
+        List<JMSContext> clients = new ArrayList<>();
+        try {
+            List<JMSConsumer> consumers = new ArrayList<>();
+            for (String clientId : clientIds) {
+                JMSContext client = new LarchConnectionFactory(url).createContext(JMSContext.SESSION_TRANSACTED);
+                clients.add(client);
+                if (!clientId.isEmpty()) client.setClientID(clientId);
+                consumers.add(client.createSharedDurableConsumer(client.createTopic(topic), name));
+            }
+            context.createProducer().send(context.createTopic(topic), "price");
+            context.commit();
+            for (JMSConsumer consumer : consumers)
+                LarchMessages.onReturn(consumer.receive(60_000)).deadLetter("no price");
+            clients.forEach(JMSContext::rollback);
+        } finally {
+            clients.forEach(JMSContext::close);
+        }
     }
 
     /** Leaves a prepared branch that sends one message; returns its id. */

@@ -23,6 +23,7 @@ public final class SelectedMessages implements SessionOutput {
     private final MessageFilter filter;
     private final Visitor visitor;
     private final Browser browser;
+    private final Dispatcher dispatcher;
 
     /** Is shown each message. */
     public interface Visitor {
@@ -48,6 +49,7 @@ public final class SelectedMessages implements SessionOutput {
             Subscription of, Dispatcher dispatcher, String from, MessageFilter filter, Visitor visitor) {
         this.filter = filter;
         this.visitor = visitor;
+        this.dispatcher = dispatcher;
         Selector selector = parse(dispatcher, filter.selector());
         this.browser = new Browser(0, this, selector, of, dispatcher);
         browser.beginAt(Browser.Position.parse(from));
@@ -106,6 +108,7 @@ public final class SelectedMessages implements SessionOutput {
         boolean isFromThere = filter.origin().isEmpty() || filter.origin().equals(origin);
         String cause = trail.cause().isEmpty() ? trail.reason() : trail.cause();
         return isFromThere
+                && (!filter.asksForSubscription() || isOfSubscription(trail))
                 && (filter.reason().isEmpty() || filter.reason().equals(trail.reason()))
                 && (filter.exception().isEmpty()
                         || trail.isDeadLetter()
@@ -113,6 +116,16 @@ public final class SelectedMessages implements SessionOutput {
                                         .equals(RootCause.of(trail.cause()).exception()))
                 && (filter.cause().isEmpty() || filter.cause().equals(cause))
                 && (trail.reason().contains(filter.about()) || trail.cause().contains(filter.about()));
+    }
+
+    /** The trail has only the subscription's name, which several clients can share. */
+    private boolean isOfSubscription(Trail trail) {
+        Subscription failed = dispatcher.shownDeadLetteredBy();
+        String client = failed == null ? "" : failed.terms().owner();
+        return trail.isDeadLetter()
+                && trail.originKind().isTopic()
+                && filter.originSubscription().map(trail.subscription()::equals).orElse(true)
+                && filter.originClient().map(client::equals).orElse(true);
     }
 
     // ---- a link that only collects

@@ -1,6 +1,7 @@
 package org.larchmq.broker.session;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Which messages of a queue an administrator means. Empty texts let all through.
@@ -12,9 +13,19 @@ import java.util.Objects;
  * @param time     when a message was first stored, or its delivery time if that is later
  * @param reason   the whole reason of a dead letter
  * @param exception the {@link RootCause#exception} of a dead letter
+ * @param originSubscription if present, the name of the subscription that failed; an empty text selects those without a name
+ * @param originClient if present, the client ID of that subscription; an empty text selects those that have none or are gone
  */
 public record MessageFilter(
-        String selector, String origin, String about, String cause, TimeRange time, String reason, String exception) {
+        String selector,
+        String origin,
+        String about,
+        String cause,
+        TimeRange time,
+        String reason,
+        String exception,
+        Optional<String> originSubscription,
+        Optional<String> originClient) {
     public static final MessageFilter ALL = new MessageFilter("", "", "", "");
 
     public MessageFilter {
@@ -22,6 +33,18 @@ public record MessageFilter(
         Objects.requireNonNull(origin, "origin");
         Objects.requireNonNull(about, "about");
         Objects.requireNonNull(cause, "cause");
+    }
+
+    /** A filter for any subscription of the origin. */
+    public MessageFilter(
+            String selector,
+            String origin,
+            String about,
+            String cause,
+            TimeRange time,
+            String reason,
+            String exception) {
+        this(selector, origin, about, cause, time, reason, exception, Optional.empty(), Optional.empty());
     }
 
     /** A filter for any reason and exception. */
@@ -36,6 +59,16 @@ public record MessageFilter(
 
     /** Whether it asks for what only a message's trail says. */
     public boolean asksForTrail() {
-        return !origin.isEmpty() || !about.isEmpty() || !cause.isEmpty() || !reason.isEmpty() || !exception.isEmpty();
+        return !origin.isEmpty()
+                || !about.isEmpty()
+                || !cause.isEmpty()
+                || !reason.isEmpty()
+                || !exception.isEmpty()
+                || asksForSubscription();
+    }
+
+    /** Whether it selects dead letters by the subscription that failed. */
+    public boolean asksForSubscription() {
+        return originSubscription.isPresent() || originClient.isPresent();
     }
 }

@@ -44,6 +44,8 @@ final class JobOperations {
     private static final Parameter<?>[] FILTERS = {
         MessageOperations.SELECTOR.notBlank(),
         MessageOperations.ORIGIN,
+        MessageOperations.ORIGIN_SUBSCRIPTION,
+        MessageOperations.ORIGIN_CLIENT,
         MessageOperations.ABOUT.notBlank(),
         MessageOperations.CAUSE.notBlank(),
         MessageOperations.REASON.notBlank(),
@@ -186,7 +188,9 @@ final class JobOperations {
         return new Outcome(
                 "Would " + Json.word(request.change()) + " " + count + where
                         + (someMayStay ? ", except those in flight to consumers" : "")
-                        + (isRedrive && count.messages() > 0 ? "; those whose queue or subscription is gone stay" : ""),
+                        + (isRedrive && count.messages() > 0
+                                ? "; a message stays here if its queue or subscription is gone"
+                                : ""),
                 count.messages(),
                 sample,
                 Optional.empty());

@@ -51,6 +51,14 @@ public final class MessageOperations {
     static final Parameter<String> ORIGIN = Parameter.address("origin", "Only messages with this original destination.")
             .map(Address::toString)
             .or("");
+    static final Parameter<Optional<String>> ORIGIN_SUBSCRIPTION = Parameter.text(
+                    "originSubscription",
+                    "Only dead letters of subscriptions with this name; empty for non-durable ones without a name.")
+            .optional();
+    static final Parameter<Optional<String>> ORIGIN_CLIENT = Parameter.text(
+                    "originClient",
+                    "Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.")
+            .optional();
     static final Parameter<String> ABOUT = Parameter.text(
                     "about", "Only dead letters with this text in their reason or cause.")
             .or("");
@@ -111,12 +119,14 @@ public final class MessageOperations {
      * Dead letters with the same origin, subscription and reason, and the same cause or exception class; the other of the two is empty.
      *
      * @param subscription the one that failed; empty for a queue, or a subscription without a name
+     * @param client the client ID of that subscription; empty unless it is durable and still exists
      * @param rootCause with an exception class, the root cause of the group's first message
      */
     public record DeadGroup(
             String queue,
             String origin,
             String subscription,
+            String client,
             long messages,
             String reason,
             String cause,
@@ -131,14 +141,16 @@ public final class MessageOperations {
                 String cause,
                 String exception,
                 String rootCause) {
-            this(queue, origin, "", messages, reason, cause, exception, rootCause);
+            this(queue, origin, "", "", messages, reason, cause, exception, rootCause);
         }
     }
 
     /** @param grouped how many of the dead letters are in the groups */
     public record DeadLetters(long messages, long grouped, List<DeadGroup> groups) {}
 
-    private static final String[] DEAD_GROUP_KEY = {"queue", "origin", "subscription", "reason", "cause", "exception"};
+    private static final String[] DEAD_GROUP_KEY = {
+        "queue", "origin", "subscription", "client", "reason", "cause", "exception"
+    };
     private static final RecordMerge DEAD_GROUP = RecordMerge.of(DeadGroup.class)
             .first(DEAD_GROUP_KEY)
             .first("rootCause")
@@ -159,7 +171,8 @@ public final class MessageOperations {
                         .shards(ShardPlan.MESSAGES)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
-                        .with(SELECTOR, ORIGIN, ABOUT, CAUSE, REASON, EXCEPTION, FROM, BEFORE, LAST, SINCE)
+                        .with(SELECTOR, ORIGIN, ORIGIN_SUBSCRIPTION, ORIGIN_CLIENT)
+                        .with(ABOUT, CAUSE, REASON, EXCEPTION, FROM, BEFORE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
                 revealing("message show", "Show a message with the first 64 KiB of its body.")
@@ -203,7 +216,9 @@ public final class MessageOperations {
                 call.get(CAUSE),
                 time,
                 call.get(REASON),
-                call.get(EXCEPTION));
+                call.get(EXCEPTION),
+                call.get(ORIGIN_SUBSCRIPTION),
+                call.get(ORIGIN_CLIENT));
     }
 
     static Scan.Source<StoredView> stored(Call call, MessageSource source) {
@@ -311,6 +326,7 @@ public final class MessageOperations {
                                 queue.destination(),
                                 MessageReader.origin(trail),
                                 trail.subscription(),
+                                MessageReader.failedClient(message),
                                 0,
                                 trail.reason(),
                                 byException ? "" : trail.cause(),
@@ -326,6 +342,7 @@ public final class MessageOperations {
                 key.queue,
                 key.origin,
                 key.subscription,
+                key.client,
                 messages,
                 key.reason,
                 key.cause,

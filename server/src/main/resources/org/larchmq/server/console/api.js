@@ -55,7 +55,11 @@ async function request(path, options) {
 
 export function get(operation, values = {}) {
   // An empty client id names the subscription without one; leaving it out would match any.
-  const query = new URLSearchParams({...values.subscription && {client: ''}, ...given(values)});
+  const query = new URLSearchParams({
+    ...values.subscription && {client: ''},
+    ...'originSubscription' in values && {originSubscription: '', originClient: ''},
+    ...given(values),
+  });
   return request(`${operation.replaceAll(' ', '/')}?${query}`);
 }
 

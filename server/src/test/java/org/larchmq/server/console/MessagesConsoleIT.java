@@ -103,6 +103,27 @@ class MessagesConsoleIT extends ConsoleFixture {
     }
 
     @Test
+    void subscriptionsThatShareANameAreSeparateGroups() throws Exception {
+        startAs(ConsoleRole.OPERATOR);
+        shop.deadLetterInSubscriptions("prices", "main", "crm", "warehouse", "");
+        assertHolds("DLQ", 3);
+
+        browser.go("dead-letters").sees("main of client crm", "main of client warehouse");
+        browser.clickInRow("of client crm", "Redrive")
+                .sees("subscription main and client id crm")
+                .preview("Would redrive 1 message")
+                .confirm("Redrive", "Job");
+        assertHolds("DLQ", 2);
+
+        browser.clickInRow("of client warehouse", "1").sees("and client id warehouse", "main of client warehouse");
+        browser.click("Redrive").sees("Redrive from DLQ").preview("Would redrive 1 message");
+        browser.go("destination?name=DLQ&by=subscription&originSubscription=main")
+                .sees("subscription main and no client id");
+        eventually(() ->
+                assertThat(browser.all("tbody tr")).singleElement().asString().doesNotContain("of client"));
+    }
+
+    @Test
     void aLaptopShowsAQueuesMessagesWithoutScrolling() throws Exception {
         startAs(ConsoleRole.OPERATOR);
         shop.send("orders", 20);

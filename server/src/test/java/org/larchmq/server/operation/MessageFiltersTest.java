@@ -2,6 +2,7 @@ package org.larchmq.server.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,6 +68,35 @@ class MessageFiltersTest {
     }
 
     @Test
+    void subscriptionsThatShareANameAreGroupedAndRedrivenApart() throws Exception {
+        shop.giveUp("orders", 1, "no stock");
+        shop.deadLetterInSubscriptions("prices", "main", "crm", "warehouse", "");
+        shop.deadLetterInSubscriptions("news", "digest", "crm");
+        await().until(() -> broker.unsettled("DLQ") == 5);
+
+        assertThat(Json.objects(broker.call("message dead").get("groups")))
+                .extracting(group -> group.get("subscription") + "/" + group.get("client"))
+                .containsExactlyInAnyOrder("/", "main/crm", "main/warehouse", "main/", "digest/crm");
+        assertThat(failedSubscriptions("originSubscription", "main"))
+                .containsExactlyInAnyOrder("main/crm", "main/warehouse", "main/");
+        assertThat(failedSubscriptions("originClient", "crm")).containsExactlyInAnyOrder("main/crm", "digest/crm");
+        assertThat(failedSubscriptions("originClient", "")).containsExactly("main/");
+        assertThat(failedSubscriptions("originSubscription", "")).isEmpty();
+
+        String redrive = "message redrive DLQ --origin-subscription main --origin-client crm --yes";
+        assertThat(broker.larchmq(redrive.split(" ")).out()).contains("done: 1 message");
+        assertThat(failedSubscriptions("origin", "topic://prices"))
+                .containsExactlyInAnyOrder("main/warehouse", "main/");
+    }
+
+    private List<String> failedSubscriptions(String filter, String value) throws IOException {
+        return broker.items("message browse", "queue", "DLQ", filter, value).stream()
+                .map(message -> Json.object(message.get("trail")))
+                .map(trail -> trail.get("subscription") + "/" + trail.get("client"))
+                .toList();
+    }
+
+    @Test
     void theDryRunOfARedriveLeavesOutMessagesThatWereNotGivenUp() throws Exception {
         shop.giveUp("orders", 2, "no stock");
         shop.send("DLQ", 3);
@@ -84,7 +114,7 @@ class MessageFiltersTest {
         assertThat(broker.call("message redrive", "queue", "DLQ", "dryRun", true)
                         .get("summary"))
                 .asString()
-                .endsWith("those whose queue or subscription is gone stay");
+                .endsWith("a message stays here if its queue or subscription is gone");
     }
 
     @ParameterizedTest

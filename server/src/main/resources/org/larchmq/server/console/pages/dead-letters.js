@@ -1,11 +1,11 @@
 // The dead letters of all queues, grouped by failure and by origin.
 import {h} from 'preact';
-import {given, useAnswer} from '../api.js';
+import {useAnswer} from '../api.js';
 import {count, isTopic, nameOf, number} from '../format.js';
 import {
   actions, code, column, field, figure, foreign, heading, link, loaded, note, originOf, refreshButton, section, table,
 } from '../widgets.js';
-import {groupText, rateField} from './messages.js';
+import {groupFilter, groupText, rateField} from './messages.js';
 import {redriveAction} from './replay.js';
 
 /** Adds up the groups that the same filter selects. */
@@ -26,16 +26,14 @@ function rootCauseOf({exception, rootCause, messages}) {
   return [isKnown ? code(exception) : note('No exception recorded'), text && note(messages > 1 && 'For example: ', foreign(text))];
 }
 
-/** Selects the dead letters of one subscription. A broker before 0.5 does not report it, so its group is the whole topic. */
-function subscriptionSelector({origin, subscription}) {
-  if (!isTopic(origin) || subscription == null) return undefined;
-  return `JMS_LARCH_DEAD_LETTER_SUBSCRIPTION ${subscription ? `= '${subscription.replaceAll('\'', '\'\'')}'` : 'IS NULL'}`;
-}
+/** A broker before 0.5 does not report the subscription, so its group is the whole topic. */
+const originFilter = ({origin, subscription, client}) => isTopic(origin) && subscription != null
+  ? {origin, by: 'subscription', originSubscription: subscription, originClient: client}
+  : {origin};
 
-const redriveGroup = ({queue, subscription, filter: {selector, ...group}}) => redriveAction(given({queue, selector, ...group}), {
-  subject: groupText({...group, subscription: selector && (subscription || '(unnamed)')}),
+const redriveGroup = ({queue, filter}) => redriveAction({queue, ...groupFilter(filter)}, {
+  subject: groupText(groupFilter(filter)),
   fields: [field('selector', 'Selector (empty for the whole group)'), rateField()],
-  convert: inputs => given({...inputs, selector: selector && inputs.selector ? `${selector} AND (${inputs.selector})` : inputs.selector}),
 });
 
 const groupTable = (columns, rows) => table([
@@ -56,6 +54,6 @@ export function DeadLetters() {
         merged(groups, ({reason, exception}) => ({reason, exception})))),
       section('By origin', groupTable(
         [{...column('Origin', originOf), kind: 'half'}],
-        merged(groups, group => ({origin: group.origin, selector: subscriptionSelector(group)})))),
+        merged(groups, originFilter))),
     ])];
 }

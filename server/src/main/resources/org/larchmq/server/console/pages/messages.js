@@ -12,9 +12,20 @@ export const targetField = () => field('target', 'Target queue', {required: true
 export const rateField = () => field('rate', 'Messages per second', {type: 'number', min: 1, value: 2000});
 export const selectorField = value => field('selector', 'Selector (empty for all messages)', {value});
 
+const NO_GROUP = {origin: '', cause: '', reason: '', exception: '', by: '', originSubscription: '', originClient: ''};
+
+/** The parameters that select a group of dead letters. A page's address drops empty values, so `by` says that they count. */
+export const groupFilter = ({origin, cause, reason, exception, by, originSubscription = '', originClient = ''}) =>
+  ({...given({origin, cause, reason, exception}), ...by === 'subscription' && {originSubscription, originClient}});
+
 /** Names a group of dead letters by what they have in common. */
-export const groupText = group => ['Only dead letters with ',
-  Object.entries(given(group)).map(([name, value], index) => [index > 0 && ' and ', `${name} `, code(value)]), '. '];
+export function groupText({originSubscription, originClient, exception, ...others}) {
+  const named = given({...others, subscription: originSubscription === '' ? '(unnamed)' : originSubscription, 'client id': originClient});
+  const parts = Object.entries(named).map(([name, value]) => [`${name} `, code(value)]);
+  if (originSubscription && !originClient) parts.push('no client id');
+  if (exception) parts.push(exception === 'none' ? 'no recorded exception' : ['exception ', code(exception)]);
+  return ['Only dead letters with ', parts.map((part, index) => [index > 0 && ' and ', part]), '. '];
+}
 
 /** The parameters that name a list of messages. */
 export const sourceOf = ({queue, subscription, client = '', retained}) =>
@@ -83,7 +94,7 @@ function tickedActions(source, ticked, forDeadLetters) {
   ];
 }
 
-export function messages(source, {selector = '', origin, cause, reason, exception, last, since, shard}, {forDeadLetters, shards, empty}) {
+export function messages(source, {selector = '', last, since, shard, ...choices}, {forDeadLetters, shards, empty}) {
   const form = filters('Browse',
     ['selector', 'Selector', {placeholder: 'region = \'eu\''}],
     partitionChoice(shards),
@@ -93,7 +104,7 @@ export function messages(source, {selector = '', origin, cause, reason, exceptio
     return [form, h('p', {class: 'empty'}, 'That looks like a key or an id rather than a selector.',
       link('search', {q: selector.trim()}, `Search for ${selector}`))];
   }
-  const group = given({origin, cause, reason, exception});
+  const group = groupFilter(choices);
   const hasGroup = Object.keys(group).length > 0;
   const subject = hasGroup && groupText(group);
   const instant = since && new Date(since).toJSON();
@@ -110,7 +121,7 @@ export function messages(source, {selector = '', origin, cause, reason, exceptio
   ];
   return [
     form,
-    hasGroup && note(subject, h('a', {href: here({origin: '', cause: '', reason: '', exception: '', selector: ''})}, 'Show all')),
+    hasGroup && note(subject, h('a', {href: here({...NO_GROUP, selector: ''})}, 'Show all')),
     list('message browse', {
       values: {...values, selector, last, since: source.retained ? null : instant, limit: 20},
       live: false,
