@@ -26,8 +26,9 @@ public record MessageSource(
             throw new IllegalArgumentException("a client id only qualifies a subscription; name the subscription too");
         }
         if (isTopic && !retained && subscription.isEmpty()) {
-            throw new IllegalArgumentException(address
-                    + " is a topic, whose messages belong to its subscriptions; name a durable subscription too");
+            throw new IllegalArgumentException(
+                    address
+                            + " is a topic, whose messages belong to its subscriptions; name a durable one with the option 'subscription'");
         }
     }
 

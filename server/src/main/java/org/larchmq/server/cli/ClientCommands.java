@@ -1,5 +1,7 @@
 package org.larchmq.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import jakarta.jms.*;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
@@ -13,6 +15,7 @@ import jakarta.jms.TextMessage;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import javax.naming.ConfigurationException;
 import javax.naming.Context;
 import javax.naming.InitialContext;
@@ -215,9 +219,11 @@ final class ClientCommands {
 
     @Command(
             name = "receive",
-            description = "Consume text messages as a JMS client, and print them.",
+            description = "Consume messages as a JMS client, and print them. A body of bytes must be UTF-8 text.",
             mixinStandardHelpOptions = true)
     static final class Receive extends Connected {
+        private static final Pattern BINARY = Pattern.compile("[\\p{Cc}&&[^\\t\\r\\n]]");
+
         @Option(names = "--count", paramLabel = "N", description = "Number of messages. Default: 1.")
         private String count = "1";
 
@@ -241,18 +247,36 @@ final class ClientCommands {
                 if (message == null)
                     throw new IOException(
                             "no message arrived within " + seconds + " s. Remedy: raise --timeout, or lower --count");
-                if (!(message instanceof TextMessage text)) {
-                    throw new IOException(
-                            message.getJMSMessageID()
-                                    + " is not a text message, and was requeued. Remedy: inspect it with 'larchmq message browse'");
-                }
-                String body = Objects.requireNonNullElse(text.getText(), "");
+                String body = textOf(message);
+                if (body == null) throw notText(message, destination);
                 out.println(System.console() == null ? body : Tables.printable(body));
                 if (out.checkError() || System.out.checkError())
                     throw new IOException("standard output is closed; the last message was requeued");
                 message.acknowledge();
             }
             return ExitCodes.OK;
+        }
+
+        /** Null unless the body is text. MQTT, STOMP and RocketMQ clients usually send their text as bytes. */
+        private static String textOf(Message message) throws JMSException {
+            if (message instanceof TextMessage text) return Objects.requireNonNullElse(text.getText(), "");
+            if (!(message instanceof BytesMessage)) return null;
+            byte[] bytes = Objects.requireNonNullElse(message.getBody(byte[].class), new byte[0]);
+            try {
+                String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+                return BINARY.matcher(text).find() ? null : text;
+            } catch (CharacterCodingException e) {
+                return null;
+            }
+        }
+
+        private static IOException notText(Message message, Destination source) throws JMSException {
+            String consequence = source instanceof Topic
+                    ? ". Remedy: collect such messages with 'larchmq subscription create', and inspect them with"
+                            + " 'larchmq message browse --subscription'"
+                    : ", and was requeued, which counts as a delivery attempt. Remedy: inspect it with"
+                            + " 'larchmq message browse'";
+            return new IOException(message.getJMSMessageID() + " is not a text message" + consequence);
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -204,6 +205,25 @@ class OperationCommandTest {
         ok("message", "send", "letters", "drei ü", "--properties", "JMSXGroupID=a");
         assertThat(ok("receive", "letters", "--count", "3", "--timeout", "60")).isEqualTo("one\ntwo\ndrei ü\n");
         assertThat(broker.unsettled("letters")).isZero();
+    }
+
+    @Test
+    void receivePrintsBytesThatAreTextAndLeavesOthersInTheQueue() throws IOException {
+        Map<String, byte[]> bodies = Map.of(
+                "text", "21.5 °C\tok".getBytes(StandardCharsets.UTF_8),
+                "empty", new byte[0],
+                "malformed", new byte[] {'a', (byte) 0xff},
+                "binary", new byte[] {8, 1});
+        bodies.forEach((queue, body) -> shop.context.createProducer().send(shop.context.createQueue(queue), body));
+        shop.context.commit();
+
+        assertThat(ok("receive", "text", "--timeout", "60")).isEqualTo("21.5 °C\tok\n");
+        assertThat(ok("receive", "empty", "--timeout", "60")).isEqualTo("\n");
+        for (String queue : List.of("malformed", "binary")) {
+            assertThat(broker.larchmq("receive", queue, "--timeout", "60").err())
+                    .contains("is not a text message", "counts as a delivery attempt");
+            assertThat(broker.unsettled(queue)).isEqualTo(1);
+        }
     }
 
     @Test
