@@ -86,7 +86,8 @@ final class Joining {
         if (hasLog && cluster.bootstrap()) {
             throw new CannotJoin(
                     "the data directory " + directory
-                            + " has messages, and joining the running cluster would lose them. Remedy: to restore a backup, first stop all"
+                            + " has messages, and joining the running cluster would lose them. Remedy: to try a backup beside that"
+                            + " cluster, give this broker another cluster name and none of its seeds. To restore a backup, first stop all"
                             + " brokers of that cluster, also at a standby site; a standby may have newer data, which 'larchmq site promote' keeps. To join, give an empty directory");
         }
         if (hasLog) {

@@ -187,7 +187,7 @@ class ShardedRestoreTest {
     /** The first broker of each shard keeps its cluster port, so that it can be a seed before it runs. */
     private String[] command(Step step, String shard, Broker broker) throws IOException {
         List<String> printed = Files.readAllLines(Path.of("../docs/operate/backup.md")).stream()
-                .dropWhile(line -> !line.equals("### Restore a whole cluster"))
+                .dropWhile(line -> !line.equals("### Restore all shards"))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("#"))
                 .filter(line -> line.startsWith("       "))
