@@ -3,6 +3,7 @@
 {
   const MAX_RESULTS = 30;
   const MAX_WORDS = 20;
+  const PHRASE_BOOST = 3;
   const EXCERPT_CHARS = 170;
   const root = new URL('..', document.currentScript.src);
   const form = document.querySelector('[role=search]');
@@ -45,28 +46,64 @@
   /** Resolves to null if the files cannot be loaded; the next call tries again. */
   const loadIndex = () => indexing ??= buildIndex().catch(() => indexing = null);
 
-  /** The scores of the entries with a word. A word that no entry has is taken as the beginning of one. */
-  function scoresOf(index, word) {
-    const lookUp = term => index.query(query => query.term(term, {usePipeline: false}));
-    let hits = lookUp(stemOf(word));
-    const completions = hits.length === 0 ? lookUp(`${word}*`) : [];
+  const hitsOf = (index, term, editDistance = 0) => index.query(query => query.term(term, {usePipeline: false, editDistance}));
+
+  /** The hits of a word. A word that no entry has is taken as the beginning of one. */
+  function lookUp(index, word) {
+    let hits = hitsOf(index, stemOf(word));
+    const completions = hits.length === 0 ? hitsOf(index, `${word}*`) : [];
     // An unfinished word can be longer than its stem, as "subscripti" is.
-    for (let cut = 1; hits.length === 0 && cut <= 4 && word.length - cut >= 5 && !/\d/.test(word); cut++) hits = lookUp(word.slice(0, -cut));
-    return new Map([...completions, ...hits].map(({ref, score}) => [searchEntries[ref], score]));
+    for (let cut = 1; hits.length === 0 && cut <= 4 && word.length - cut >= 5 && !/\d/.test(word); cut++) hits = hitsOf(index, word.slice(0, -cut));
+    return [...completions, ...hits];
   }
 
-  /** Returns the entries that have all words. The definition of a name such as store.flush or LMQ101 comes first. */
+  /** The hits of a word with one typing error, or in British spelling. */
+  const guess = (index, word) => /^\p{L}{5,40}$/u.test(word) ? hitsOf(index, stemOf(word.replace(/is(?=e|ing|ation)/, 'iz')), 1) : [];
+
+  /** The entries that have all words, with those first that have them as a phrase. */
+  function matchesOf(hitsOfWords, query) {
+    const scores = hitsOfWords.map(hits => new Map(hits.map(({ref, score}) => [searchEntries[ref], score])));
+    const phrase = ` ${wordsOf(query).join(' ')}`;
+    const hasPhrase = entry => scores.length > 1 && ` ${wordsOf(`${entry.title} ${entry.text}`).join(' ')}`.includes(phrase);
+    return [...scores[0]?.keys() ?? []]
+      .filter(entry => scores.every(each => each.has(entry)))
+      .map(entry => ({entry, score: scores.reduce((sum, each) => sum + each.get(entry), 0) * (hasPhrase(entry) ? PHRASE_BOOST : 1)}))
+      .sort((one, other) => other.score - one.score)
+      .map(({entry}) => entry);
+  }
+
+  /** The table rows that define a name. maxDeliveries stands for redelivery.maxDeliveries, and LARCH-3 for LARCH-3-AUTHENTICATION. */
+  function definitionsOf(name, isAbbreviated) {
+    const defines = ({title, address}) => isAbbreviated ? `.${title.toLowerCase()}-`.includes(`.${name}-`)
+      : title.toLowerCase() === name && !/^(internals|project)\//.test(address);
+    const authority = entry => (entry.title.length === name.length) + entry.address.startsWith('reference/')
+      + 2 * /^reference\/(configuration|client-options|errors|log-messages|operations)\./.test(entry.address);
+    return searchEntries.filter(entry => isRow(entry) && defines(entry)).sort((one, other) => authority(other) - authority(one));
+  }
+
+  /** The rows of the longest command with which a text begins, so that its arguments do not matter. */
+  function definitionsOfCommand(text) {
+    const words = text.toLowerCase().split(/\s+/).slice(0, 3);
+    const names = words.map((_, cut) => words.slice(0, words.length - cut).join(' '));
+    return names.map(name => [`larchmq ${name}`, name].flatMap(title => definitionsOf(title, false))).find(rows => rows.length > 0) ?? [];
+  }
+
+  /**
+   * The definition of a name such as store.flush, LMQ101 or a command comes first. An ordinary word that is also a name, such as
+   * "ordering", has its best match first and its definition second, unless the glossary lists it as another broker's term.
+   */
   function find(index, query, words) {
-    const scores = words.map(word => scoresOf(index, word));
-    const total = entry => scores.reduce((sum, each) => sum + each.get(entry), 0);
-    const matches = [...scores[0]?.keys() ?? []].filter(entry => scores.every(each => each.has(entry)));
+    const known = words.map(word => lookUp(index, word));
+    const matches = matchesOf(known.map((hits, position) => hits.length > 0 ? hits : guess(index, words[position])), query);
+    const command = query.match(/^(?:\$ )?(?:\S*\/)?larchmq\s+(.+)/)?.[1];
     const isName = /[._\d-]|[a-z][A-Z]/.test(query);
-    // maxDeliveries stands for redelivery.maxDeliveries, and LARCH-3 for LARCH-3-AUTHENTICATION.
-    const defines = entry => isRow(entry) && `.${entry.title.toLowerCase()}-`.includes(`.${query.toLowerCase()}-`);
-    const authority = entry => (entry.title.length === query.length) + entry.address.startsWith('reference/')
-      + 2 * /^reference\/(configuration|client-options|errors|log-messages)\./.test(entry.address);
-    const definitions = isName ? searchEntries.filter(defines).sort((one, other) => authority(other) - authority(one)) : [];
-    return [...new Set([...definitions, ...matches.sort((one, other) => total(other) - total(one))])];
+    const definitions = command ? definitionsOfCommand(command) : definitionsOf(query.toLowerCase(), isName);
+    const isOrdinary = !command && !isName && words.length === 1 && !definitions[0]?.address.startsWith('glossary.');
+    const best = isOrdinary ? matches.slice(0, 1) : [];
+    return {
+      found: [...new Set([...best, ...definitions.slice(0, 1), ...isName ? definitions : [], ...matches])],
+      isGuessed: definitions.length === 0 && known.some(hits => hits.length === 0),
+    };
   }
 
   function excerpt(text, words) {
@@ -88,10 +125,11 @@
       return;
     }
     // A pasted log line or exception has times and addresses that no page contains, so only its ID is looked up.
-    const sought = query.match(/\b(LMQ\d{3}|LARCH-\d+)\b/i)?.[0] ?? query;
+    const sought = query.replace(/\b(LMQ)[ -](?=\d)/i, '$1').match(/\b(LMQ\d{3}|LARCH-\d+)\b/i)?.[0] ?? query;
     const words = wordsOf(sought).filter(word => lunr.stopWordFilter(word)).slice(0, MAX_WORDS);
-    const found = find(index, sought, words);
-    status.textContent = found.length > 0 ? `Results for ${query}` : `Nothing matches ${query}. Try fewer words.`;
+    const {found, isGuessed} = find(index, sought, words);
+    status.textContent = found.length === 0 ? `Nothing matches ${query}. Try ${words.length > 1 ? 'fewer words' : 'another word'}.`
+      : `Results for ${query}${isGuessed ? ', with similar words' : ''}`;
     list.replaceChildren(...found.slice(0, MAX_RESULTS).map(({address, title, context, text}) => element('li', {},
       element('a', {href: new URL(address, root)},
         element('strong', {}, title), ' ', element('small', {}, context), element('p', {}, ...excerpt(text, words))))));

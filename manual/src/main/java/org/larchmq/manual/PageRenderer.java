@@ -39,7 +39,18 @@ final class PageRenderer {
         anchorRows(content);
         Element heading = content.selectFirst("h1");
         String title = heading == null ? paths.inCheckout(file) : heading.text();
-        return new Page(paths.inSite(file), title, content, rewriteLinks(file, content));
+        List<Path> linked = rewriteLinks(file, content);
+        linkPictures(content);
+        return new Page(paths.inSite(file), title, content, linked);
+    }
+
+    /** A narrow window shrinks a picture, so each one links to itself at full size. */
+    private static void linkPictures(Element content) {
+        for (Element picture : content.select("img:not(a img)")) {
+            Element link = new Element("a").attr("href", picture.attr("src"));
+            picture.replaceWith(link);
+            link.appendChild(picture);
+        }
     }
 
     private Element listing(Path file, String text) {

@@ -41,6 +41,45 @@ class ManualConsoleIT extends ConsoleFixture {
     }
 
     @Test
+    void searchUnderstandsCommandsTypingErrorsAndTheTermsOfOtherBrokers() {
+        String root = HOME.resolve("manual").toUri().toString();
+        browser.open(root + "index.html").sees("LarchMQ manual");
+        assertThat(firstResult("bin/larchmq destination purge orders --data data"))
+                .isEqualTo(root + "reference/operations.html#ref-destination-purge");
+        assertThat(firstResult("larchmq backup")).isEqualTo(root + "reference/cli.html#ref-larchmq-backup");
+        assertThat(firstResult("lmq 101")).endsWith("log-messages.html#ref-LMQ101");
+        assertThat(firstResult("TTL")).isEqualTo(root + "glossary.html#ref-TTL");
+        assertThat(firstResult("STOMP")).isEqualTo(root + "develop/protocols/stomp.html");
+        assertThat(firstResult("Connection refused")).startsWith(root + "operate/troubleshooting.html");
+        assertThat(firstResult("authorisation")).isEqualTo(root + "operate/authorization.html");
+        assertThat(firstResult("dead leter")).startsWith(root + "develop/redelivery.html");
+        browser.sees("with similar words");
+
+        assertThat(firstResult("ordering")).isEqualTo(root + "develop/ordering.html");
+        assertThat(browser.script("return document.querySelectorAll('.results a')[1].href"))
+                .isEqualTo(root + "reference/configuration.html#ref-ordering");
+    }
+
+    @Test
+    void aSmallWindowHasThePagesSectionsInAMenuThatClosesAfterAChoice() {
+        String page = HOME.resolve("manual/develop/redelivery.html").toUri().toString();
+        browser.open(page).resize(400, 800);
+        browser.clickIn("//header", "Menu").clickIn("//div[@class='sections']", "Redrive");
+        eventually(() -> assertThat(browser.address()).isEqualTo(page + "#redrive"));
+        assertThat(browser.all(".menu.open")).isEmpty();
+    }
+
+    @Test
+    void onlyTheCommandsOfATranscriptAreCopied() {
+        browser.open(HOME.resolve("manual/operate/quotas.html").toUri().toString())
+                .sees("Per destination");
+        assertThat(browser.script("navigator.clipboard.writeText = async text => window.copied = text;"
+                        + " document.querySelector('.copy').click(); return window.copied"))
+                .isEqualTo("larchmq destination set queue://orders limit.messages 2 --data data\n"
+                        + "larchmq send orders first second third --data data");
+    }
+
+    @Test
     void theBrokerServesTheManualAndTheConsoleLinksIntoIt() throws Exception {
         System.setProperty("larchmq.home", HOME.toString());
         keep(() -> System.clearProperty("larchmq.home"));

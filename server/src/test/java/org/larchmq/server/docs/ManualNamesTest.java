@@ -35,6 +35,7 @@ class ManualNamesTest {
             "redelivery.delay",
             "redelivery.delayMultiplier",
             "redelivery.maxDelay",
+            "retention.ms", // of Kafka
             "stomp.py", // a client library
             "tls.crt");
 
