@@ -3,10 +3,14 @@ import json
 import re
 import secrets
 import subprocess
+import sys
 import textwrap
 from pathlib import Path
 
 from control_plane import ROOT, wait_for
+
+sys.path.append(str(ROOT / ".ci/scenarios"))
+from shown_output import assert_shown
 
 PAGE = ROOT / "docs/operate/kubernetes.md"
 BACKUP_PAGE = ROOT / "docs/operate/kubernetes-backup.md"
@@ -16,12 +20,16 @@ DATA = "--data /var/lib/larchmq/data"
 ONE_NODE = "--set spreadOver=,resources.requests.cpu=200m,resources.requests.memory=512Mi,javaOptions=-XX:TieredStopAtLevel=1"
 
 
-def printed(heading: str, page: Path = PAGE) -> str:
-    """All commands between a heading and the next one."""
+def blocks(language: str, heading: str, page: Path) -> list[str]:
+    """The blocks of a language between a heading and the next one. Commands have none, and their output has `text`."""
     section = page.read_text().split(f"# {heading}\n")[1].split("\n#")[0]
-    blocks = [block for block in section.split("```")[1::2] if not block.startswith("yaml")]
-    assert blocks, f"'{heading}' has no commands"
-    return "".join(map(textwrap.dedent, blocks))
+    return [textwrap.dedent(block.removeprefix(language)) for block in section.split("```")[1::2] if block.startswith(f"{language}\n")]
+
+
+def printed(heading: str, page: Path = PAGE) -> str:
+    commands = "".join(blocks("", heading, page))
+    assert commands, f"'{heading}' has no commands"
+    return commands
 
 
 class Administrator:
@@ -47,8 +55,12 @@ class Administrator:
         return subprocess.run(["bash", "-c", command], cwd=self.directory, env=self.environment, capture_output=True, text=True,
                               timeout=COMMAND_TIMEOUT_SECONDS).stdout
 
-    def follow(self, heading: str, answer: str = "") -> None:
-        self.run(printed(heading).replace("IMAGE", self.image).replace("helm install", f"helm install {ONE_NODE}"), answer)
+    def follow(self, heading: str, page: Path = PAGE, answer: str = "") -> None:
+        """Runs the commands of a section, and checks the output that it shows."""
+        commands = printed(heading, page).replace("IMAGE", self.image).replace("helm install", f"helm install {ONE_NODE}")
+        self.run(f"{{ {commands}\n}} | tee output.txt", answer)
+        for shown in blocks("text", heading, page):
+            assert_shown(f"…{shown}…", (self.directory / "output.txt").read_text())
 
     def brokers(self) -> list[dict]:
         return json.loads(self.output("kubectl get pods -l app.kubernetes.io/instance=larchmq -o json"))["items"]

@@ -78,10 +78,12 @@ def drill(admin: Administrator, node: Node) -> None:
     with load.step("add a standby site"):
         admin.run(commands("Add a standby site"))
         await_standby(admin, "west")
-    for active, standby in ("west", "east"), ("east", "west"):
-        with load.step(f"switch to {active}"):
-            admin.run(commands("Switch over").replace("west", active))
-            await_standby(admin, standby)
+    with load.step("switch to west"):
+        admin.follow("Switch over", PAGE)
+        await_standby(admin, "east")
+    with load.step("switch to east"):
+        admin.run(commands("Switch over").replace("west", "east"))
+        await_standby(admin, "west")
     load.stop()
     await_standby(admin, "west")
     standby_containers = containers(admin, "west", "containerID")

@@ -83,6 +83,17 @@ class TokenExamplesTest extends ExternalLoginFixture {
     }
 
     @Test
+    void commandPrintsWhatThePageShows() throws Exception {
+        String[] commandAndOutput = examples("console").get(0).split("\n", 2);
+        // The test's URL has options already.
+        String arguments = commandAndOutput[0].replace("$ larchmq ", "").replace("?tokenFile", "&tokenFile");
+        AdministeredBroker.Ran ran =
+                AdministeredBroker.run(arguments.replace("'", "").split(" "));
+        assertThat(ran.exitCode()).as(ran.err()).isZero();
+        assertThat(ran.out() + ran.err()).isEqualTo(commandAndOutput[1]);
+    }
+
+    @Test
     void javaQpidJndiAndLdapExamplesLogIn() throws Exception {
         Supplier<String> tokens = () -> provider.token("shop", "staff");
         List<ConnectionFactory> factories = compile(examples("java"), tokens);
