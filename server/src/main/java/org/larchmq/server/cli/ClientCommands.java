@@ -272,10 +272,10 @@ final class ClientCommands {
 
         private static IOException notText(Message message, Destination source) throws JMSException {
             String consequence = source instanceof Topic
-                    ? ". Remedy: collect such messages with 'larchmq subscription create', and inspect them with"
-                            + " 'larchmq message browse --subscription'"
-                    : ", and was requeued, which counts as a delivery attempt. Remedy: inspect it with"
-                            + " 'larchmq message browse'";
+                    ? ". Remedy: collect further messages with 'larchmq subscription create TOPIC NAME', list them with"
+                            + " 'larchmq message browse topic://TOPIC --subscription NAME', and delete that subscription afterwards"
+                    : ", and was requeued, which counts as a delivery attempt. Remedy: find its position with"
+                            + " 'larchmq message browse', and save its body with 'larchmq message body'";
             return new IOException(message.getJMSMessageID() + " is not a text message" + consequence);
         }
     }
