@@ -1102,9 +1102,15 @@ paths:
         in: query
         required: false
         schema:
-          description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+          description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
           type: string
           maxLength: 8192
+      - name: originDetached
+        in: query
+        required: false
+        schema:
+          description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
+          type: boolean
       - name: about
         in: query
         required: false
@@ -1692,9 +1698,12 @@ paths:
                   type: string
                   maxLength: 8192
                 originClient:
-                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+                  description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
+                originDetached:
+                  description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
+                  type: boolean
                 about:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
@@ -1794,9 +1803,12 @@ paths:
                   type: string
                   maxLength: 8192
                 originClient:
-                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+                  description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
+                originDetached:
+                  description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
+                  type: boolean
                 about:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
@@ -1899,9 +1911,12 @@ paths:
                   type: string
                   maxLength: 8192
                 originClient:
-                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+                  description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
+                originDetached:
+                  description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
+                  type: boolean
                 about:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
@@ -1988,9 +2003,12 @@ paths:
                   type: string
                   maxLength: 8192
                 originClient:
-                  description: Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.
+                  description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
+                originDetached:
+                  description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
+                  type: boolean
                 about:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
@@ -6147,6 +6165,7 @@ components:
       - origin
       - subscription
       - client
+      - detached
       - messages
       - reason
       - cause
@@ -6161,6 +6180,8 @@ components:
           type: string
         client:
           type: string
+        detached:
+          type: boolean
         messages:
           type: integer
           format: int64

@@ -121,11 +121,12 @@ public final class SelectedMessages implements SessionOutput {
     /** The trail has only the subscription's name, which several clients can share. */
     private boolean isOfSubscription(Trail trail) {
         Subscription failed = dispatcher.shownDeadLetteredBy();
-        String client = failed == null ? "" : failed.terms().owner();
+        String client = failed == null ? null : failed.terms().owner();
         return trail.isDeadLetter()
                 && trail.originKind().isTopic()
                 && filter.originSubscription().map(trail.subscription()::equals).orElse(true)
-                && filter.originClient().map(client::equals).orElse(true);
+                && filter.originClient().map(wanted -> wanted.equals(client)).orElse(true)
+                && (!filter.originDetached() || failed == null);
     }
 
     // ---- a link that only collects

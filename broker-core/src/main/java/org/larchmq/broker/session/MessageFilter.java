@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param reason   the whole reason of a dead letter
  * @param exception the {@link RootCause#exception} of a dead letter
  * @param originSubscription if present, the name of the subscription that failed; an empty text selects those without a name
- * @param originClient if present, the client ID of that subscription; an empty text selects those that have none or are gone
+ * @param originClient if present, the client ID of that subscription, which must be durable and still exist; may be empty
+ * @param originDetached whether that subscription must be deleted, not durable, or on another broker
  */
 public record MessageFilter(
         String selector,
@@ -25,7 +26,8 @@ public record MessageFilter(
         String reason,
         String exception,
         Optional<String> originSubscription,
-        Optional<String> originClient) {
+        Optional<String> originClient,
+        boolean originDetached) {
     public static final MessageFilter ALL = new MessageFilter("", "", "", "");
 
     public MessageFilter {
@@ -44,7 +46,7 @@ public record MessageFilter(
             TimeRange time,
             String reason,
             String exception) {
-        this(selector, origin, about, cause, time, reason, exception, Optional.empty(), Optional.empty());
+        this(selector, origin, about, cause, time, reason, exception, Optional.empty(), Optional.empty(), false);
     }
 
     /** A filter for any reason and exception. */
@@ -69,6 +71,6 @@ public record MessageFilter(
 
     /** Whether it selects dead letters by the subscription that failed. */
     public boolean asksForSubscription() {
-        return originSubscription.isPresent() || originClient.isPresent();
+        return originSubscription.isPresent() || originClient.isPresent() || originDetached;
     }
 }

@@ -57,8 +57,11 @@ public final class MessageOperations {
             .optional();
     static final Parameter<Optional<String>> ORIGIN_CLIENT = Parameter.text(
                     "originClient",
-                    "Only dead letters of durable subscriptions with this client id; empty for all other subscriptions.")
+                    "Only dead letters of existing durable subscriptions with this client id; empty for those without one.")
             .optional();
+    static final Parameter<Boolean> ORIGIN_DETACHED = Parameter.flag(
+            "originDetached",
+            "Only dead letters of subscriptions that are deleted, not durable, or on another broker.");
     static final Parameter<String> ABOUT = Parameter.text(
                     "about", "Only dead letters with this text in their reason or cause.")
             .or("");
@@ -120,6 +123,7 @@ public final class MessageOperations {
      *
      * @param subscription the one that failed; empty for a queue, or a subscription without a name
      * @param client the client ID of that subscription; empty unless it is durable and still exists
+     * @param detached whether that subscription is deleted, not durable, or on another broker
      * @param rootCause with an exception class, the root cause of the group's first message
      */
     public record DeadGroup(
@@ -127,6 +131,7 @@ public final class MessageOperations {
             String origin,
             String subscription,
             String client,
+            boolean detached,
             long messages,
             String reason,
             String cause,
@@ -141,7 +146,7 @@ public final class MessageOperations {
                 String cause,
                 String exception,
                 String rootCause) {
-            this(queue, origin, "", "", messages, reason, cause, exception, rootCause);
+            this(queue, origin, "", "", false, messages, reason, cause, exception, rootCause);
         }
     }
 
@@ -149,7 +154,7 @@ public final class MessageOperations {
     public record DeadLetters(long messages, long grouped, List<DeadGroup> groups) {}
 
     private static final String[] DEAD_GROUP_KEY = {
-        "queue", "origin", "subscription", "client", "reason", "cause", "exception"
+        "queue", "origin", "subscription", "client", "detached", "reason", "cause", "exception"
     };
     private static final RecordMerge DEAD_GROUP = RecordMerge.of(DeadGroup.class)
             .first(DEAD_GROUP_KEY)
@@ -171,7 +176,7 @@ public final class MessageOperations {
                         .shards(ShardPlan.MESSAGES)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
-                        .with(SELECTOR, ORIGIN, ORIGIN_SUBSCRIPTION, ORIGIN_CLIENT)
+                        .with(SELECTOR, ORIGIN, ORIGIN_SUBSCRIPTION, ORIGIN_CLIENT, ORIGIN_DETACHED)
                         .with(ABOUT, CAUSE, REASON, EXCEPTION, FROM, BEFORE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
@@ -218,7 +223,8 @@ public final class MessageOperations {
                 call.get(REASON),
                 call.get(EXCEPTION),
                 call.get(ORIGIN_SUBSCRIPTION),
-                call.get(ORIGIN_CLIENT));
+                call.get(ORIGIN_CLIENT),
+                call.get(ORIGIN_DETACHED));
     }
 
     static Scan.Source<StoredView> stored(Call call, MessageSource source) {
@@ -327,6 +333,8 @@ public final class MessageOperations {
                                 MessageReader.origin(trail),
                                 trail.subscription(),
                                 MessageReader.failedClient(message),
+                                trail.originKind().isTopic()
+                                        && message.deadLetteredBy().isEmpty(),
                                 0,
                                 trail.reason(),
                                 byException ? "" : trail.cause(),
@@ -343,6 +351,7 @@ public final class MessageOperations {
                 key.origin,
                 key.subscription,
                 key.client,
+                key.detached,
                 messages,
                 key.reason,
                 key.cause,

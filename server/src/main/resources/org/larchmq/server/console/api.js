@@ -57,7 +57,8 @@ export function get(operation, values = {}) {
   // An empty client id names the subscription without one; leaving it out would match any.
   const query = new URLSearchParams({
     ...values.subscription && {client: ''},
-    ...'originSubscription' in values && {originSubscription: '', originClient: ''},
+    ...'originSubscription' in values && {originSubscription: ''},
+    ...'originClient' in values && {originClient: ''},
     ...given(values),
   });
   return request(`${operation.replaceAll(' ', '/')}?${query}`);

@@ -117,6 +117,12 @@ class MessagesConsoleIT extends ConsoleFixture {
 
         browser.clickInRow("of client warehouse", "1").sees("and client id warehouse", "main of client warehouse");
         browser.click("Redrive").sees("Redrive from DLQ").preview("Would redrive 1 message");
+        browser.click("Back");
+
+        broker.call("subscription delete", "name", "main", "client", "warehouse");
+        browser.go("dead-letters").clickInRow("deleted, not durable", "1");
+        browser.sees("subscription main (deleted, not durable, or on another broker)");
+        browser.click("Delete").preview("Would delete 1 message");
         browser.go("destination?name=DLQ&by=subscription&originSubscription=main")
                 .sees("subscription main and no client id");
         eventually(() ->

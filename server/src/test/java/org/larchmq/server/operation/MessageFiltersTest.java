@@ -89,7 +89,25 @@ class MessageFiltersTest {
                 .containsExactlyInAnyOrder("main/warehouse", "main/");
     }
 
-    private List<String> failedSubscriptions(String filter, String value) throws IOException {
+    @Test
+    void aDeletedSubscriptionIsNotTakenForTheOneWithoutAClientId() throws Exception {
+        shop.giveUp("orders", 1, "no stock");
+        shop.deadLetterInSubscriptions("prices", "main", "crm", "");
+        await().until(() -> broker.unsettled("DLQ") == 3);
+        broker.call("subscription delete", "name", "main", "client", "crm");
+
+        assertThat(Json.objects(broker.call("message dead").get("groups")))
+                .extracting(group -> group.get("origin") + " " + group.get("detached"))
+                .containsExactlyInAnyOrder("queue://orders false", "topic://prices false", "topic://prices true");
+        assertThat(failedSubscriptions("originClient", "")).hasSize(1);
+        assertThat(broker.larchmq("message delete DLQ --origin-detached --yes".split(" "))
+                        .out())
+                .contains("done: 1 message");
+        assertThat(failedSubscriptions("originDetached", true)).isEmpty();
+        assertThat(failedSubscriptions("originClient", "")).hasSize(1);
+    }
+
+    private List<String> failedSubscriptions(String filter, Object value) throws IOException {
         return broker.items("message browse", "queue", "DLQ", filter, value).stream()
                 .map(message -> Json.object(message.get("trail")))
                 .map(trail -> trail.get("subscription") + "/" + trail.get("client"))
