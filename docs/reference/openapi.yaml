@@ -1105,7 +1105,7 @@ paths:
           description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
           type: string
           maxLength: 8192
-      - name: originDetached
+      - name: orphaned
         in: query
         required: false
         schema:
@@ -1701,7 +1701,7 @@ paths:
                   description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
-                originDetached:
+                orphaned:
                   description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
                   type: boolean
                 about:
@@ -1806,7 +1806,7 @@ paths:
                   description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
-                originDetached:
+                orphaned:
                   description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
                   type: boolean
                 about:
@@ -1914,7 +1914,7 @@ paths:
                   description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
-                originDetached:
+                orphaned:
                   description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
                   type: boolean
                 about:
@@ -2006,7 +2006,7 @@ paths:
                   description: Only dead letters of existing durable subscriptions with this client id; empty for those without one.
                   type: string
                   maxLength: 8192
-                originDetached:
+                orphaned:
                   description: Only dead letters of subscriptions that are deleted, not durable, or on another broker.
                   type: boolean
                 about:
@@ -6165,7 +6165,7 @@ components:
       - origin
       - subscription
       - client
-      - detached
+      - orphaned
       - messages
       - reason
       - cause
@@ -6180,7 +6180,7 @@ components:
           type: string
         client:
           type: string
-        detached:
+        orphaned:
           type: boolean
         messages:
           type: integer

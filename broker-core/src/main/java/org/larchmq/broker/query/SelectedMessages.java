@@ -126,7 +126,7 @@ public final class SelectedMessages implements SessionOutput {
                 && trail.originKind().isTopic()
                 && filter.originSubscription().map(trail.subscription()::equals).orElse(true)
                 && filter.originClient().map(wanted -> wanted.equals(client)).orElse(true)
-                && (!filter.originDetached() || failed == null);
+                && (!filter.orphaned() || failed == null);
     }
 
     // ---- a link that only collects

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param exception the {@link RootCause#exception} of a dead letter
  * @param originSubscription if present, the name of the subscription that failed; an empty text selects those without a name
  * @param originClient if present, the client ID of that subscription, which must be durable and still exist; may be empty
- * @param originDetached whether that subscription must be deleted, not durable, or on another broker
+ * @param orphaned whether that subscription must be deleted, not durable, or on another broker
  */
 public record MessageFilter(
         String selector,
@@ -27,7 +27,7 @@ public record MessageFilter(
         String exception,
         Optional<String> originSubscription,
         Optional<String> originClient,
-        boolean originDetached) {
+        boolean orphaned) {
     public static final MessageFilter ALL = new MessageFilter("", "", "", "");
 
     public MessageFilter {
@@ -71,6 +71,6 @@ public record MessageFilter(
 
     /** Whether it selects dead letters by the subscription that failed. */
     public boolean asksForSubscription() {
-        return originSubscription.isPresent() || originClient.isPresent() || originDetached;
+        return originSubscription.isPresent() || originClient.isPresent() || orphaned;
     }
 }

@@ -46,7 +46,7 @@ final class JobOperations {
         MessageOperations.ORIGIN,
         MessageOperations.ORIGIN_SUBSCRIPTION,
         MessageOperations.ORIGIN_CLIENT,
-        MessageOperations.ORIGIN_DETACHED,
+        MessageOperations.ORPHANED,
         MessageOperations.ABOUT.notBlank(),
         MessageOperations.CAUSE.notBlank(),
         MessageOperations.REASON.notBlank(),

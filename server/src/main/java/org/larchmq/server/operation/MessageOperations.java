@@ -59,9 +59,8 @@ public final class MessageOperations {
                     "originClient",
                     "Only dead letters of existing durable subscriptions with this client id; empty for those without one.")
             .optional();
-    static final Parameter<Boolean> ORIGIN_DETACHED = Parameter.flag(
-            "originDetached",
-            "Only dead letters of subscriptions that are deleted, not durable, or on another broker.");
+    static final Parameter<Boolean> ORPHANED = Parameter.flag(
+            "orphaned", "Only dead letters of subscriptions that are deleted, not durable, or on another broker.");
     static final Parameter<String> ABOUT = Parameter.text(
                     "about", "Only dead letters with this text in their reason or cause.")
             .or("");
@@ -123,7 +122,7 @@ public final class MessageOperations {
      *
      * @param subscription the one that failed; empty for a queue, or a subscription without a name
      * @param client the client ID of that subscription; empty unless it is durable and still exists
-     * @param detached whether that subscription is deleted, not durable, or on another broker
+     * @param orphaned whether that subscription is deleted, not durable, or on another broker
      * @param rootCause with an exception class, the root cause of the group's first message
      */
     public record DeadGroup(
@@ -131,7 +130,7 @@ public final class MessageOperations {
             String origin,
             String subscription,
             String client,
-            boolean detached,
+            boolean orphaned,
             long messages,
             String reason,
             String cause,
@@ -154,7 +153,7 @@ public final class MessageOperations {
     public record DeadLetters(long messages, long grouped, List<DeadGroup> groups) {}
 
     private static final String[] DEAD_GROUP_KEY = {
-        "queue", "origin", "subscription", "client", "detached", "reason", "cause", "exception"
+        "queue", "origin", "subscription", "client", "orphaned", "reason", "cause", "exception"
     };
     private static final RecordMerge DEAD_GROUP = RecordMerge.of(DeadGroup.class)
             .first(DEAD_GROUP_KEY)
@@ -176,7 +175,7 @@ public final class MessageOperations {
                         .shards(ShardPlan.MESSAGES)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
-                        .with(SELECTOR, ORIGIN, ORIGIN_SUBSCRIPTION, ORIGIN_CLIENT, ORIGIN_DETACHED)
+                        .with(SELECTOR, ORIGIN, ORIGIN_SUBSCRIPTION, ORIGIN_CLIENT, ORPHANED)
                         .with(ABOUT, CAUSE, REASON, EXCEPTION, FROM, BEFORE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
@@ -224,7 +223,7 @@ public final class MessageOperations {
                 call.get(EXCEPTION),
                 call.get(ORIGIN_SUBSCRIPTION),
                 call.get(ORIGIN_CLIENT),
-                call.get(ORIGIN_DETACHED));
+                call.get(ORPHANED));
     }
 
     static Scan.Source<StoredView> stored(Call call, MessageSource source) {
@@ -351,7 +350,7 @@ public final class MessageOperations {
                 key.origin,
                 key.subscription,
                 key.client,
-                key.detached,
+                key.orphaned,
                 messages,
                 key.reason,
                 key.cause,

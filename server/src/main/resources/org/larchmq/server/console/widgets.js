@@ -23,14 +23,14 @@ export const refreshButton = () => h('button', {type: 'button', onClick: refresh
 
 export const destinationLink = name => [link('destination', {name}, foreign(nameOf(name))), isTopic(name) && badge('topic')];
 
-/** Where a dead letter or a moved message came from. */
-export const DETACHED = 'deleted, not durable, or on another broker';
+export const ORPHANED = 'deleted, not durable, or on another broker';
 
-export const originOf = ({origin, subscription, client, detached}) => [
+/** Where a dead letter or a moved message came from. */
+export const originOf = ({origin, subscription, client, orphaned}) => [
   destinationLink(origin),
   subscription && [' · subscription ', h('strong', null, foreign(subscription))],
   client && [' of client ', h('strong', null, foreign(client))],
-  detached && ` (${DETACHED})`,
+  orphaned && ` (${ORPHANED})`,
 ];
 
 export const heading = (title, ...actions) => h('div', {class: 'heading'}, h('h1', null, title), buttons(...actions));

@@ -97,13 +97,13 @@ class MessageFiltersTest {
         broker.call("subscription delete", "name", "main", "client", "crm");
 
         assertThat(Json.objects(broker.call("message dead").get("groups")))
-                .extracting(group -> group.get("origin") + " " + group.get("detached"))
+                .extracting(group -> group.get("origin") + " " + group.get("orphaned"))
                 .containsExactlyInAnyOrder("queue://orders false", "topic://prices false", "topic://prices true");
         assertThat(failedSubscriptions("originClient", "")).hasSize(1);
-        assertThat(broker.larchmq("message delete DLQ --origin-detached --yes".split(" "))
+        assertThat(broker.larchmq("message delete DLQ --orphaned --yes".split(" "))
                         .out())
                 .contains("done: 1 message");
-        assertThat(failedSubscriptions("originDetached", true)).isEmpty();
+        assertThat(failedSubscriptions("orphaned", true)).isEmpty();
         assertThat(failedSubscriptions("originClient", "")).hasSize(1);
     }
 

@@ -27,8 +27,8 @@ function rootCauseOf({exception, rootCause, messages}) {
 }
 
 /** A broker before 0.5 does not report the subscription, so its group is the whole topic. */
-const originFilter = ({origin, subscription, client, detached}) => isTopic(origin) && subscription != null
-  ? {origin, by: 'subscription', originSubscription: subscription, originClient: client, originDetached: detached || undefined}
+const originFilter = ({origin, subscription, client, orphaned}) => isTopic(origin) && subscription != null
+  ? {origin, by: 'subscription', originSubscription: subscription, originClient: client, orphaned: orphaned || undefined}
   : {origin};
 
 const redriveGroup = ({queue, filter}) => redriveAction({queue, ...groupFilter(filter)}, {

@@ -5,26 +5,26 @@ import {action} from '../dialog.js';
 import {isTopic, size, time} from '../format.js';
 import {here, href} from '../route.js';
 import {messageSelection, selectionAction} from '../selection.js';
-import {DETACHED, badge, code, column, field, figure, filters, foreign, link, list, note, originOf, partitionChoice} from '../widgets.js';
+import {ORPHANED, badge, code, column, field, figure, filters, foreign, link, list, note, originOf, partitionChoice} from '../widgets.js';
 import {REDRIVE_HELP, redriveAction} from './replay.js';
 
 export const targetField = () => field('target', 'Target queue', {required: true});
 export const rateField = () => field('rate', 'Messages per second', {type: 'number', min: 1, value: 2000});
 export const selectorField = value => field('selector', 'Selector (empty for all messages)', {value});
 
-const NO_GROUP = {origin: '', cause: '', reason: '', exception: '', by: '', originSubscription: '', originClient: '', originDetached: ''};
+const NO_GROUP = {origin: '', cause: '', reason: '', exception: '', by: '', originSubscription: '', originClient: '', orphaned: ''};
 
 /** The parameters that select a group of dead letters. A page's address drops empty values, so `by` says that they count. */
-export const groupFilter = ({origin, cause, reason, exception, by, originSubscription = '', originClient = '', originDetached}) => ({
+export const groupFilter = ({origin, cause, reason, exception, by, originSubscription = '', originClient = '', orphaned}) => ({
   ...given({origin, cause, reason, exception}),
-  ...by === 'subscription' && {originSubscription, ...originDetached ? {originDetached: true} : {originClient}},
+  ...by === 'subscription' && {originSubscription, ...orphaned ? {orphaned: true} : {originClient}},
 });
 
 /** Names a group of dead letters by what they have in common. */
-export function groupText({originSubscription, originClient, originDetached, exception, ...others}) {
+export function groupText({originSubscription, originClient, orphaned, exception, ...others}) {
   const named = given({...others, subscription: originSubscription === '' ? '(unnamed)' : originSubscription, 'client id': originClient});
   const parts = Object.entries(named).map(([name, value]) => [`${name} `, code(value)]);
-  if (originDetached) parts.at(-1).push(` (${DETACHED})`);
+  if (orphaned) parts.at(-1).push(` (${ORPHANED})`);
   if (originClient === '') parts.push('no client id');
   if (exception) parts.push(exception === 'none' ? 'no recorded exception' : ['exception ', code(exception)]);
   return ['Only dead letters with ', parts.map((part, index) => [index > 0 && ' and ', part]), '. '];
