@@ -7914,7 +7914,6 @@ components:
       - consumer
       - redriven
       - rootCause
-      - client
       properties:
         origin:
           type: string
@@ -7934,8 +7933,6 @@ components:
         redriven:
           type: integer
         rootCause:
-          type: string
-        client:
           type: string
     Transaction:
       type: object

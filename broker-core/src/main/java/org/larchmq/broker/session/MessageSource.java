@@ -28,7 +28,7 @@ public record MessageSource(
         if (isTopic && !retained && subscription.isEmpty()) {
             throw new IllegalArgumentException(
                     address
-                            + " is a topic, whose messages belong to its subscriptions; name a durable one with the option 'subscription'");
+                            + " is a topic, whose messages belong to its subscriptions; name a durable subscription with the option 'subscription'");
         }
     }
 

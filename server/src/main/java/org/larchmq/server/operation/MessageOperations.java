@@ -28,6 +28,7 @@ import org.larchmq.broker.session.TimeRange;
 import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.broker.session.Views.SubscriptionId;
 import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
@@ -331,7 +332,9 @@ public final class MessageOperations {
                                 queue.destination(),
                                 MessageReader.origin(trail),
                                 trail.subscription(),
-                                MessageReader.failedClient(message),
+                                message.deadLetteredBy()
+                                        .map(SubscriptionId::client)
+                                        .orElse(""),
                                 trail.originKind().isTopic()
                                         && message.deadLetteredBy().isEmpty(),
                                 0,

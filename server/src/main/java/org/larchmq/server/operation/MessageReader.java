@@ -55,13 +55,13 @@ final class MessageReader {
                 TYPES.get(type),
                 stored.bodyBytes(),
                 preview(),
-                stored.trail().map(this::view),
+                stored.trail().map(MessageReader::view),
                 time(stored.timeMillis()),
                 stored.consumed(),
                 stored.retained());
     }
 
-    private TrailView view(Trail trail) {
+    private static TrailView view(Trail trail) {
         return new TrailView(
                 origin(trail),
                 trail.subscription(),
@@ -71,13 +71,7 @@ final class MessageReader {
                 time(trail.atMillis()),
                 trail.consumer(),
                 trail.redriven(),
-                RootCause.of(trail.cause()).text(),
-                failedClient(stored));
-    }
-
-    /** The client ID of the durable subscription that dead-lettered a message; empty if it has none or is gone. */
-    static String failedClient(StoredView message) {
-        return message.deadLetteredBy().map(Views.SubscriptionId::client).orElse("");
+                RootCause.of(trail.cause()).text());
     }
 
     static String origin(Trail trail) {

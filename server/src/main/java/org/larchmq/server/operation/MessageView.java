@@ -29,11 +29,7 @@ public record MessageView(
         Optional<Instant> time,
         boolean consumed,
         boolean retained) {
-    /**
-     * See {@link Trail}. The reason is empty for a message that was only moved, copied or brought back.
-     *
-     * @param client the client ID of the subscription; empty unless that is durable and still exists
-     */
+    /** See {@link Trail}. The reason is empty for a message that was only moved, copied or brought back. */
     public record TrailView(
             String origin,
             String subscription,
@@ -43,22 +39,7 @@ public record MessageView(
             Optional<Instant> at,
             String consumer,
             int redriven,
-            String rootCause,
-            String client) {
-        /** A trail without a client ID. */
-        public TrailView(
-                String origin,
-                String subscription,
-                String reason,
-                String cause,
-                int attempts,
-                Optional<Instant> at,
-                String consumer,
-                int redriven,
-                String rootCause) {
-            this(origin, subscription, reason, cause, attempts, at, consumer, redriven, rootCause, "");
-        }
-    }
+            String rootCause) {}
 
     /**
      * All of a message, with the beginning of its body.

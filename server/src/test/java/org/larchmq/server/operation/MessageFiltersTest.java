@@ -110,8 +110,13 @@ class MessageFiltersTest {
     private List<String> failedSubscriptions(String filter, Object value) throws IOException {
         return broker.items("message browse", "queue", "DLQ", filter, value).stream()
                 .map(message -> Json.object(message.get("trail")))
-                .map(trail -> trail.get("subscription") + "/" + trail.get("client"))
+                .map(trail -> trail.get("subscription") + "/" + clientIdOf((String) trail.get("consumer")))
                 .toList();
+    }
+
+    /** A consumer is described by its client ID, or else the word "client", and its address. */
+    private static String clientIdOf(String consumer) {
+        return consumer.replaceFirst("^client .*| .*", "");
     }
 
     @Test
