@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.larchmq.broker.deadletter.Failure;
 
 /** Mixes outages, flapping, poison messages, a broken worker, batches, restarts and crashes. */
+@Tag("slow")
 class OutageSimulationTest {
     private static final long[] REGRESSION_SEEDS = {10, 19, 53, 58, 350, 486, 560, 622, 705, 965, 985};
 

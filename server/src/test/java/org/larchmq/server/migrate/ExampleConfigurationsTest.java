@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,6 +16,7 @@ import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Golden;
 import org.larchmq.server.security.PrivateFile;
 
+@Tag("slow")
 class ExampleConfigurationsTest {
     private static final Path EXAMPLES = Path.of("src/test/migrate");
 

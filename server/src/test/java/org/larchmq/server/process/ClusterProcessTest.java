@@ -16,11 +16,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.server.process.TestBrokers.Broker;
 
 /** Brokers of a cluster, each a real process with its own disk and sockets. */
+@Tag("slow")
 class ClusterProcessTest {
     @TempDir
     private Path directory;
