@@ -313,6 +313,7 @@ paths:
           - hung-consumers
           - circuits
           - postponed
+          - parked
           - refused-sends
           - archive
   /api/v1/history:
@@ -5864,6 +5865,7 @@ components:
           - hung-consumers
           - circuits
           - postponed
+          - parked
           - refused-sends
           - archive
         status:
@@ -6450,6 +6452,7 @@ components:
       - circuit
       - postponedMessage
       - refusedSource
+      - parkedMessage
       properties:
         openCircuits:
           type: integer
@@ -6462,6 +6465,8 @@ components:
         postponedMessage:
           type: string
         refusedSource:
+          type: string
+        parkedMessage:
           type: string
     Found:
       type: object

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.server.Exits.Exit;
 import org.larchmq.server.Exits.Receiver;
@@ -127,6 +128,51 @@ class ApplicationOutageTest {
         main.call("destination resume", "destination", queue);
         assertThat(circuit(queue)).isNull();
         assertThat(main.unsettled(queue)).isEqualTo(30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keys retry", "keys deadletter", "destination purge"})
+    void aParkedGroupWarnsUntilAnOperatorActs(String remedy) throws Exception {
+        String queue = "b.parking." + remedy.replace(' ', '.');
+        set(queue, "ordering.exhausted", "park");
+        context.createProducer().setProperty("JMSXGroupID", "order-7").send(context.createQueue(queue), "first");
+        try (JMSContext worker = context.createContext(JMSContext.SESSION_TRANSACTED)) {
+            var consumer = worker.createConsumer(worker.createQueue(queue));
+            String id = consumer.receive(60_000).getJMSMessageID();
+            assertThat(main.larchmq("overview").out()).doesNotContain("parked");
+            worker.rollback();
+
+            until(() -> consumer.receiveNoWait() == null
+                    && other.larchmq("check", "parked").out().contains(queue));
+            assertThat(main.larchmq("overview").out())
+                    .contains("Message " + id + " in group 'order-7' of queue://" + queue, "its group is parked");
+
+            if (remedy.startsWith("keys")) main.call(remedy, "queue", queue, "key", "order-7");
+            else main.call("destination purge", "queue", queue);
+            assertThat(main.larchmq("overview").out()).doesNotContain("parked");
+        }
+        main.call("destination purge", "queue", queue);
+    }
+
+    @Test
+    void theWarningHasWhatTheRemedyNeedsForASubscription() throws Exception {
+        set("topic://b.parking.prices", "redelivery.maxDeliveries", "1");
+        set("topic://b.parking.prices", "ordering.exhausted", "park");
+        var topic = context.createTopic("b.parking.prices");
+        try (JMSContext worker = new LarchConnectionFactory("tcp://127.0.0.1:" + main.port())
+                .createContext(JMSContext.SESSION_TRANSACTED)) {
+            worker.setClientID("shop");
+            var consumer = worker.createDurableConsumer(topic, "audit");
+            context.createProducer().setProperty("JMSXGroupID", "tea").send(topic, "first");
+            assertThat(consumer.receive(60_000)).isNotNull();
+            worker.rollback();
+
+            String warning = "in group 'tea' of subscription 'audit' (client ID 'shop') of topic://b.parking.prices";
+            until(() -> consumer.receiveNoWait() == null
+                    && main.larchmq("overview").out().contains(warning));
+            main.call("keys deadletter", "queue", "audit", "client", "shop", "key", "tea");
+            assertThat(main.larchmq("overview").out()).doesNotContain("parked");
+        }
     }
 
     @Test

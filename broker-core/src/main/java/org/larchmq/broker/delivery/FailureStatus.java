@@ -16,7 +16,7 @@ import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreException;
 
-/** Describes a subscription's circuit, postponed dead letters and refused transactions for operators. Shard thread only. */
+/** Describes a subscription's circuit, postponed dead letters, parked groups and refused transactions for operators. Shard thread only. */
 @NullMarked
 public final class FailureStatus {
     /** While other messages succeed, a message is postponed for less long than this. */
@@ -32,11 +32,14 @@ public final class FailureStatus {
         this.monotonicMillis = monotonicMillis;
     }
 
-    /** Names a queue, or a subscription with its topic. */
+    /** Names a queue, or a subscription with its client ID and topic. */
     public static String nameOf(Subscription subscription) {
         if (!subscription.destination().isTopic()) return addressOf(subscription);
         String name = subscription.terms().name();
-        return (name.isEmpty() ? "a subscriber" : "subscription '" + name + "'") + " of " + addressOf(subscription);
+        if (name.isEmpty()) return "a subscriber of " + addressOf(subscription);
+        String client = subscription.terms().owner();
+        return "subscription '" + name + "'" + (client.isEmpty() ? "" : " (client ID '" + client + "')") + " of "
+                + addressOf(subscription);
     }
 
     static String addressOf(Subscription subscription) {
@@ -73,6 +76,15 @@ public final class FailureStatus {
                         .filter(each -> each.exhaustedAtMillis() <= latestMillis)
                         .min(Comparator.comparingLong(Suspect::message)))
                 .map(oldest -> describe(subscription, oldest.message()));
+    }
+
+    /** Names the first message that has used up its attempts and blocks its group until an operator acts. */
+    public Optional<String> firstParked(Subscription subscription) {
+        Feed feed = feeds.get(subscription);
+        if (feed == null) return Optional.empty();
+        return feed.keyed().order().firstParked().stream()
+                .mapToObj(place -> describe(subscription, place))
+                .findFirst();
     }
 
     private String describe(Subscription subscription, long place) {

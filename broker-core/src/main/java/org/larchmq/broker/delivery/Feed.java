@@ -330,7 +330,7 @@ public final class Feed {
     }
 
     public boolean hasParkedGroups() {
-        return keyed.order().hasParked();
+        return keyed.order().firstParked().isPresent();
     }
 
     /** Whether it has an open consumer. */

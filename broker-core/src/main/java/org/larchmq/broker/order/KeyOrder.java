@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -440,11 +441,12 @@ public final class KeyOrder<C extends Taker> {
         return true;
     }
 
-    /** Whether any key waits for an administrator. Visits all keys. */
-    public boolean hasParked() {
-        boolean[] found = {false};
-        keys.forEach(key -> found[0] |= key.restsUntilMillis == PARKED);
-        return found[0];
+    /** The place of the first message whose key waits for an administrator. Visits all resting keys. */
+    public OptionalLong firstParked() {
+        return resting.keys()
+                .filter(key -> key.restsUntilMillis == PARKED && !turns.isSettled(key.restsFor))
+                .mapToLong(key -> key.restsFor)
+                .min();
     }
 
     /** Whether a key is parked or waits for a redelivery. */

@@ -1,6 +1,7 @@
 package org.larchmq.broker.order;
 
 import java.util.PriorityQueue;
+import java.util.stream.Stream;
 
 /** The keys that wait out a back-off, or for an administrator, by the time when somebody has to look at them. */
 final class Rests<C extends Taker> {
@@ -26,6 +27,11 @@ final class Rests<C extends Taker> {
             if (isValid) return rest.key; // otherwise it goes on, or rests anew
         }
         return null;
+    }
+
+    /** Visits only resting keys, some of them more than once. */
+    Stream<Key<C>> keys() {
+        return resting.stream().map(Rest::key).filter(Key::isResting);
     }
 
     /** {@link Long#MAX_VALUE} for never. */

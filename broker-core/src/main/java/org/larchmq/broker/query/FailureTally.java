@@ -15,6 +15,7 @@ final class FailureTally {
     private String circuit = "";
     private String postponedMessage = "";
     private String refusedSource = "";
+    private String parkedMessage = "";
 
     FailureTally(FailureStatus status) {
         this.status = status;
@@ -29,12 +30,14 @@ final class FailureTally {
             postponedMessage = status.oldestPostponed(subscription).orElse("");
         if (refusedSource.isEmpty() && status.hasRefusals(subscription))
             refusedSource = FailureStatus.nameOf(subscription);
+        if (parkedMessage.isEmpty())
+            parkedMessage = status.firstParked(subscription).orElse("");
     }
 
     /** @param withFindings false below feature level 4, where a broker may be unable to read the checks that report them */
     Failures result(boolean withFindings) {
         return withFindings
-                ? new Failures(openCircuits, postponed, circuit, postponedMessage, refusedSource)
-                : new Failures(openCircuits, postponed, "", "", "");
+                ? new Failures(openCircuits, postponed, circuit, postponedMessage, refusedSource, parkedMessage)
+                : new Failures(openCircuits, postponed, "", "", "", "");
     }
 }

@@ -157,8 +157,15 @@ public interface Views {
      * The failures of applications that the broker is waiting out. Each text describes one example, and is empty if there is none.
      *
      * @param refusedSource a queue or subscription whose consumers' transactions fail because their sends are refused
+     * @param parkedMessage a message that blocks its group until an operator acts
      */
-    record Failures(long openCircuits, long postponed, String circuit, String postponedMessage, String refusedSource) {}
+    record Failures(
+            long openCircuits,
+            long postponed,
+            String circuit,
+            String postponedMessage,
+            String refusedSource,
+            String parkedMessage) {}
 
     /**
      * @param consumerGroup whether it is the consumer group of RocketMQ clients
@@ -379,7 +386,7 @@ public interface Views {
                     staleGroup,
                     mqttDrop,
                     "",
-                    new Failures(0, 0, "", "", ""));
+                    new Failures(0, 0, "", "", "", ""));
         }
     }
 

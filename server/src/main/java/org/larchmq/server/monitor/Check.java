@@ -40,6 +40,7 @@ public record Check(Name name, Status status, String detail, String remedy) {
         HUNG_CONSUMERS,
         CIRCUITS,
         POSTPONED,
+        PARKED,
         REFUSED_SENDS,
         ARCHIVE;
 

@@ -39,7 +39,7 @@ final class ShardedOverview {
                     "failures",
                     RecordMerge.of(Views.Failures.class)
                             .sum("openCircuits", "postponed")
-                            .first("circuit", "postponedMessage", "refusedSource")
+                            .first("circuit", "postponedMessage", "refusedSource", "parkedMessage")
                             .build())
             .build();
 

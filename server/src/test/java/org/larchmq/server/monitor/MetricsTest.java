@@ -166,7 +166,7 @@ class MetricsTest {
                         "billing@orders",
                         "devices.7.#",
                         "A consumer hangs",
-                        new Failures(1, 2, "A circuit is open", "Message 1", "queue://in")),
+                        new Failures(1, 2, "A circuit is open", "Message 1", "queue://in", "Message 2")),
                 null,
                 new StoreView(0, 0, 1, false, true, 95, 100),
                 0,
