@@ -170,6 +170,9 @@ class ApplicationOutageTest {
             String warning = "in group 'tea' of subscription 'audit' (client ID 'shop') of topic://b.parking.prices";
             until(() -> consumer.receiveNoWait() == null
                     && main.larchmq("overview").out().contains(warning));
+            for (String guess : List.of("audit", "topic://b.parking.prices"))
+                assertThat(main.larchmq("keys", "deadletter", guess, "tea").err())
+                        .contains("--client");
             main.call("keys deadletter", "queue", "audit", "client", "shop", "key", "tea");
             assertThat(main.larchmq("overview").out()).doesNotContain("parked");
         }

@@ -391,7 +391,7 @@ public final class Dispatcher implements DeliveryTurn {
     }
 
     public FailureStatus failureStatus() {
-        return new FailureStatus(feeds, message, this::monotonicMillis);
+        return new FailureStatus(this);
     }
 
     public CircuitBreakers breakers() {

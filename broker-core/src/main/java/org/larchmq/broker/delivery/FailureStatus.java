@@ -5,7 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.order.Place;
 import org.larchmq.broker.outage.Suspect;
@@ -24,12 +24,12 @@ public final class FailureStatus {
 
     private final Map<Subscription, Feed> feeds;
     private final StoredMessage message;
-    private final LongSupplier monotonicMillis;
+    private final Dispatcher dispatcher;
 
-    FailureStatus(Map<Subscription, Feed> feeds, StoredMessage message, LongSupplier monotonicMillis) {
-        this.feeds = feeds;
-        this.message = message;
-        this.monotonicMillis = monotonicMillis;
+    FailureStatus(Dispatcher dispatcher) {
+        this.feeds = dispatcher.feeds();
+        this.message = dispatcher.message();
+        this.dispatcher = dispatcher;
     }
 
     /** Names a queue, or a subscription with its client ID and topic. */
@@ -70,7 +70,7 @@ public final class FailureStatus {
 
     /** Names the oldest message whose dead-lettering has been postponed for a while. */
     public Optional<String> oldestPostponed(Subscription subscription) {
-        long latestMillis = monotonicMillis.getAsLong() - NOTEWORTHY_MILLIS;
+        long latestMillis = dispatcher.monotonicMillis() - NOTEWORTHY_MILLIS;
         return breakerOf(subscription)
                 .flatMap(breaker -> breaker.postponed()
                         .filter(each -> each.exhaustedAtMillis() <= latestMillis)
@@ -81,10 +81,12 @@ public final class FailureStatus {
     /** Names the first message that has used up its attempts and blocks its group until an operator acts. */
     public Optional<String> firstParked(Subscription subscription) {
         Feed feed = feeds.get(subscription);
-        if (feed == null) return Optional.empty();
-        return feed.keyed().order().firstParked().stream()
-                .mapToObj(place -> describe(subscription, place))
-                .findFirst();
+        OptionalLong reached =
+                feed == null ? OptionalLong.empty() : feed.keyed().order().firstParked();
+        if (reached.isPresent()) return Optional.of(describe(subscription, reached.getAsLong()));
+        return UnreachedGroups.of(subscription, dispatcher).values().stream()
+                .findFirst()
+                .map(place -> describe(subscription, place));
     }
 
     private String describe(Subscription subscription, long place) {

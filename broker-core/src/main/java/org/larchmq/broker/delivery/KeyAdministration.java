@@ -1,7 +1,10 @@
 package org.larchmq.broker.delivery;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -46,8 +49,7 @@ public final class KeyAdministration {
         TreeMap<Integer, List<Supplier<KeyView>>> byHash = new TreeMap<>();
         for (Subscription subscription : subscriptions) {
             BranchesByKey branches = new BranchesByKey(dispatcher, subscription);
-            for (KeyState<Consumer> key :
-                    dispatcher.feed(subscription).keyed().order().list(after, limit)) {
+            for (KeyState<Consumer> key : keysOf(subscription, after, limit)) {
                 byHash.computeIfAbsent(key.hash(), hash -> new ArrayList<>())
                         .add(() -> describe(subscription, key, branches));
                 if (byHash.size() > limit) byHash.pollLastEntry();
@@ -60,6 +62,18 @@ public final class KeyAdministration {
         return new Page<>(rows, byHash.size() < limit ? "" : byHash.lastKey().toString(), Optional.empty());
     }
 
+    /** Includes at least the first page. A group that no consumer has reached counts only the messages that are known. */
+    private Collection<KeyState<Consumer>> keysOf(Subscription subscription, int after, int limit) {
+        Map<Integer, KeyState<Consumer>> keys = new HashMap<>();
+        dispatcher.feed(subscription).keyed().order().list(after, limit).forEach(key -> keys.put(key.hash(), key));
+        UnreachedGroups.of(subscription, dispatcher).forEach((hash, place) -> {
+            if (hash <= after) return;
+            int waiting = 1 + (keys.containsKey(hash) ? keys.get(hash).waiting() : 0);
+            keys.put(hash, new KeyState<>(hash, null, 0, waiting, KeyOrder.PARKED, place));
+        });
+        return keys.values();
+    }
+
     /**
      * Returns the subscriptions in which a group is parked or waits for a redelivery.
      *
@@ -68,7 +82,13 @@ public final class KeyAdministration {
     public List<Subscription> blockedOn(List<Subscription> subscriptions, String key) {
         int hash = GroupId.hash(key);
         long untilMillis = dispatcher.monotonicMillis() + CircuitBreaker.TICK_MILLIS;
-        for (Subscription each : subscriptions) dispatcher.feed(each).keyed().delayPostponed(hash, untilMillis);
+        if (subscriptions.isEmpty()) throw noUnnamedSubscriber();
+        for (Subscription each : subscriptions) {
+            KeyedTurns keyed = dispatcher.feed(each).keyed();
+            keyed.delayPostponed(hash, untilMillis);
+            Long unreached = UnreachedGroups.of(each, dispatcher).get(hash);
+            if (unreached != null) keyed.park(hash, unreached);
+        }
         List<Subscription> blocked = subscriptions.stream()
                 .filter(each -> dispatcher.feed(each).keyed().order().isResting(hash))
                 .toList();
@@ -174,6 +194,12 @@ public final class KeyAdministration {
                 ErrorCode.ILLEGAL_STATE,
                 "the first message of the message group '" + key
                         + "' is corrupt and cannot be dead-lettered; 'larchmq keys retry' resumes the group without it");
+    }
+
+    private static ProtocolException noUnnamedSubscriber() {
+        return new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
+                "the topic has no subscriber without a name; for a subscription, give its name, and its client ID with --client");
     }
 
     private static ProtocolException notResting(String key) {

@@ -411,6 +411,20 @@ final class KeyedTurns implements KeyOrder.Turns {
                 .ifPresent(place -> order.rest(hash, place, untilMillis));
     }
 
+    /** The key that a ready message will park in its turn, if nobody holds that key and it does not rest; otherwise 0. */
+    int keyToBeParkedBy(long place) {
+        if (!handoutOf(place).isAvailable(Place.queueOffset(place))) return 0;
+        int hash = readHash(place);
+        return hash != 0 && !order.isResting(hash) && !order.isKeyHeld(hash) && isParked(hash, place) ? hash : 0;
+    }
+
+    /** Parks a key before the turn of the message that {@link #keyToBeParkedBy} has named it for. */
+    void park(int hash, long place) {
+        handoutOf(place).take(Place.queueOffset(place));
+        order.rest(hash, place, KeyOrder.PARKED);
+        passOver(hash, place);
+    }
+
     boolean isGroupHeldBy(long place, Consumer consumer) {
         return order.isHeldBy(readHash(place), consumer);
     }

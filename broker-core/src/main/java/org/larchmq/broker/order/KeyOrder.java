@@ -328,6 +328,12 @@ public final class KeyOrder<C extends Taker> {
         return key == null ? 0 : key.hash;
     }
 
+    /** Whether a consumer or a transaction holds a message of a key. */
+    public boolean isKeyHeld(int hash) {
+        Key<C> key = keys.get(hash);
+        return key != null && key.held > 0;
+    }
+
     public boolean isHeldBy(int hash, C taker) {
         Key<C> key = hash == 0 ? null : keys.get(hash);
         return key != null && taker.equals(key.holder);

@@ -26,6 +26,16 @@ final class Attempts {
         return 0;
     }
 
+    /** The first message from an offset on that has at least so many attempts; -1 if there is none. */
+    long firstFrom(long queueOffset, int atLeast) {
+        long first = -1;
+        for (OffsetSet tried : byCount.tailMap(atLeast).values()) {
+            long found = tried.firstFrom(queueOffset);
+            if (found >= 0 && (first < 0 || found < first)) first = found;
+        }
+        return first;
+    }
+
     /** One more attempt. */
     void add(long queueOffset) {
         int before = of(queueOffset);

@@ -175,6 +175,11 @@ public final class Cursor {
         return reservedUpTo;
     }
 
+    /** The first unsettled message from an offset on that has at least so many {@link #attempts}; -1 if there is none. */
+    public long firstWithAttempts(long fromOffset, int atLeast) {
+        return attempts.firstFrom(fromOffset, atLeast);
+    }
+
     /** Attempts that count towards the dead-letter limit. */
     public int attempts(long queueOffset) {
         return attempts.of(queueOffset);

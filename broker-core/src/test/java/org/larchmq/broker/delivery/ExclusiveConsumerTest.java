@@ -87,6 +87,24 @@ class ExclusiveConsumerTest extends PricesQueue {
     }
 
     @Test
+    void aParkedMessageCanBeDeadLetteredBeforeAConsumerIsBack() {
+        set("consumers.exclusive", "true");
+        set("ordering.exhausted", "park");
+        set("redelivery.maxDeliveries", "1");
+        send(new Draft());
+        fail(consume(1), 1);
+        send(new Draft());
+        crash();
+        var keys = new KeyAdministration(broker.dispatcher());
+        assertThat(keys.list(prices().subscriptions(), 0, 10).items())
+                .singleElement()
+                .asString()
+                .contains("exclusive", "parked");
+        keys.deadLetter(keys.blockedOn(prices().subscriptions(), "exclusive").get(0), "exclusive");
+        assertThat(received(consume(10))).containsExactly(2L);
+    }
+
+    @Test
     void aParkedMessageStopsTheQueueUntilAnOperatorDecides() {
         set("consumers.exclusive", "true");
         set("ordering.exhausted", "park");

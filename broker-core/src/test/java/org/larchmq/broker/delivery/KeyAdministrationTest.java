@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.administration.KeyOwner;
 import org.larchmq.broker.session.Views.KeyView;
@@ -86,6 +91,106 @@ class KeyAdministrationTest extends OrdersQueue {
         losePower();
         assertGotNothing(worker(10));
         assertThat(keys()).extracting(KeyView::name, KeyView::state).containsExactly(tuple("a", "parked"));
+    }
+
+    /** Leaves message 1 of the key "a" exhausted, without a consumer that could reach it. */
+    private void parkUnreached(boolean restarts) {
+        parkAtOnce();
+        Worker worker = worker(1);
+        sendKeys("aab");
+        worker.fail(1);
+        worker.disconnect();
+        if (restarts) restart();
+        assertThat(keys())
+                .filteredOn(KeyView::state, "parked")
+                .extracting(KeyView::name, KeyView::attempts)
+                .containsExactly(tuple("a", 1));
+        assertThat(warning()).get().asString().contains("in group 'a' of queue://orders");
+    }
+
+    private Optional<String> warning() {
+        return broker.dispatcher().failureStatus().firstParked(subscription());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aGroupWithoutConsumersCanBeDeadLettered(boolean restarts, boolean selects) {
+        parkUnreached(restarts);
+        admin("keys deadletter a\torders");
+        assertThat(warning()).isEmpty();
+        assertThat(numbersIn("DLQ")).containsExactly(1);
+        assertThat(worker(10, selects ? ANY : "").got()).containsExactlyInAnyOrder(2, 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aRetryWaitsForTheNextConsumer(boolean restarts, boolean selects) {
+        parkUnreached(restarts);
+        admin("keys retry a\torders");
+        assertThat(warning()).isEmpty();
+        pass(60_000);
+        Worker next = worker(10, selects ? ANY : "");
+        assertThat(next.got()).containsExactlyInAnyOrder(1, 2, 3).containsSubsequence(1, 2);
+        next.fail(1);
+        assertThat(warning()).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,list", "true,list", "false,retry", "true,retry"})
+    void anExhaustedFollowerNeitherBlocksNorOvertakesTheFirstMessage(boolean selects, String command) {
+        parkAtOnce();
+        Worker first = worker(3);
+        sendKeys("aaa");
+        first.fail(2);
+        first.disconnect();
+        restart();
+        assertThat(keys()).extracting(KeyView::state).containsExactly("parked");
+        if (command.equals("retry")) admin("keys retry a\torders");
+        assertThat(worker(10, selects ? ANY : "").got())
+                .isEqualTo(command.equals("retry") ? List.of(1, 2, 3) : List.of(1));
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, Boolean.getBoolean("soak") ? 2_000 : 40);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void decisionsBetweenConsumersKeepTheOrderAndEveryMessage(int seed) {
+        Random random = new Random(seed);
+        String groups = "abacbaacbcab";
+        parkAtOnce();
+        sendKeys(groups);
+        List<Integer> acknowledged = new ArrayList<>();
+        for (int round = 0; orders().unsettledMessages() > 0; round++) {
+            assertThat(round).isLessThan(300);
+            Worker worker = worker(1 + random.nextInt(5), random.nextBoolean() ? ANY : "");
+            List<Integer> got = worker.got();
+            if (got.isEmpty()) assertThat(warning()).isPresent();
+            for (int number : got) {
+                if (random.nextInt(3) == 0) {
+                    worker.fail(number);
+                    break;
+                }
+                worker.acknowledge(number);
+                acknowledged.add(number);
+            }
+            worker.disconnect();
+            if (random.nextInt(3) == 0) restart();
+            List<KeyView> parked =
+                    keys().stream().filter(key -> key.state().equals("parked")).toList();
+            assertThat(warning().isPresent()).isEqualTo(!parked.isEmpty());
+            for (KeyView key : parked)
+                if (random.nextBoolean())
+                    admin("keys " + (random.nextBoolean() ? "retry " : "deadletter ") + key.name() + "\torders");
+        }
+        for (char group : "abc".toCharArray())
+            assertThat(acknowledged.stream()
+                            .filter(number -> groups.charAt(number - 1) == group)
+                            .toList())
+                    .isSorted();
+        acknowledged.addAll(numbersIn("DLQ"));
+        assertThat(acknowledged).containsExactlyInAnyOrderElementsOf(numbers(1, groups.length()));
     }
 
     @Test
