@@ -3237,7 +3237,7 @@ paths:
   /api/v1/keys/deadletter:
     post:
       operationId: keys.deadletter
-      summary: Dead-letter the first message of a blocked message group, so that the group continues.
+      summary: Dead-letter the message that blocks a message group, so that the group continues.
       responses:
         '200':
           description: Done.
@@ -6688,6 +6688,7 @@ components:
       - attempts
       - holder
       - waitingLimitReached
+      - waitingIsMinimum
       properties:
         name:
           type: string
@@ -6702,6 +6703,8 @@ components:
         holder:
           type: string
         waitingLimitReached:
+          type: boolean
+        waitingIsMinimum:
           type: boolean
         shard:
           type: string

@@ -173,6 +173,7 @@ class ApplicationOutageTest {
             for (String guess : List.of("audit", "topic://b.parking.prices"))
                 assertThat(main.larchmq("keys", "deadletter", guess, "tea").err())
                         .contains("--client");
+            assertThat(main.larchmq("keys", "list", "b.parking.mistyped").err()).contains("destination list");
             main.call("keys deadletter", "queue", "audit", "client", "shop", "key", "tea");
             assertThat(main.larchmq("overview").out()).doesNotContain("parked");
         }

@@ -36,7 +36,8 @@ public record KeyOwner(boolean isSubscription, String name, String client, boole
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
                     "there is no queue '" + name
-                            + "'; for a subscription, add its client ID with --client, or --client '' if it has none");
+                            + "'; look it up with 'larchmq destination list'. For a subscription, add its client ID"
+                            + " with --client, or --client '' if it has none");
         if (!isSubscription) return Listings.find(state, false, name).onlySubscription();
         Subscription durable = state.findSubscription(true, client, name);
         Subscription found = durable != null ? durable : state.findSubscription(false, client, name);

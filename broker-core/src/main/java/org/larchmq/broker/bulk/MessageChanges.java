@@ -148,6 +148,7 @@ public final class MessageChanges {
                 continue;
             }
             try {
+                if (change != Change.COPY) dispatcher.beforeRemoval(message);
                 if (change == Change.DELETE) {
                     dispatcher.trace(TraceEvent.Type.DELETED, message, "by an administrator");
                     purged.settle(message);

@@ -43,8 +43,7 @@ public final class DeliveryStatuses {
                 || (feed.breaker() != null && feed.breaker().isShelved(DeadLetters.placeOf(message)))
                 || cursor.backOffs().readyAtMillis(offset) > dispatcher.clock().currentTimeMillis())
             return Progress.RETRYING;
-        boolean isParked = feed.keyed().parksKeys() && dispatcher.deadLetters().isDue(message, cursor.attempts(offset));
-        return isParked ? Progress.PARKED : Progress.READY;
+        return feed.keyed().parksItsKey(DeadLetters.placeOf(message)) ? Progress.PARKED : Progress.READY;
     }
 
     private static String holderOf(WaitingMessage message, Feed feed) {

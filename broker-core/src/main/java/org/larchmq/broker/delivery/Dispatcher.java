@@ -173,6 +173,12 @@ public final class Dispatcher implements DeliveryTurn {
         return feed != null && feed.isInUse();
     }
 
+    /** A message that nobody has is about to be removed: a group that it blocks continues at once. */
+    public void beforeRemoval(WaitingMessage message) {
+        Feed feed = feeds.get(message.subscription());
+        if (feed != null) feed.keyed().reviewRestOf(DeadLetters.placeOf(message));
+    }
+
     /** Whether nobody has a message of a subscription; it may wait for its redelivery. */
     public boolean isAvailable(Subscription subscription, int priority, long queueOffset, boolean inMemory) {
         Feed feed = feeds.get(subscription);

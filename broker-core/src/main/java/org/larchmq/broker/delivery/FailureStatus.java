@@ -84,9 +84,9 @@ public final class FailureStatus {
         OptionalLong reached =
                 feed == null ? OptionalLong.empty() : feed.keyed().order().firstParked();
         if (reached.isPresent()) return Optional.of(describe(subscription, reached.getAsLong()));
-        return UnreachedGroups.of(subscription, dispatcher).values().stream()
+        return UnreachedGroups.of(subscription, dispatcher)
                 .findFirst()
-                .map(place -> describe(subscription, place));
+                .map(group -> describe(subscription, group.place()));
     }
 
     private String describe(Subscription subscription, long place) {

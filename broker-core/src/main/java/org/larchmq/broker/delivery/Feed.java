@@ -330,7 +330,7 @@ public final class Feed {
     }
 
     public boolean hasParkedGroups() {
-        return keyed.order().firstParked().isPresent();
+        return dispatcher.failureStatus().firstParked(subscription).isPresent();
     }
 
     /** Whether it has an open consumer. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.order.KeyState;
@@ -46,31 +45,43 @@ public final class KeyAdministration {
      * @param after where the page before ended; 0 for the first page
      */
     public Page<KeyView> list(List<Subscription> subscriptions, int after, int limit) {
-        TreeMap<Integer, List<Supplier<KeyView>>> byHash = new TreeMap<>();
+        TreeMap<Integer, List<Listed>> byHash = new TreeMap<>();
         for (Subscription subscription : subscriptions) {
-            BranchesByKey branches = new BranchesByKey(dispatcher, subscription);
             for (KeyState<Consumer> key : keysOf(subscription, after, limit)) {
-                byHash.computeIfAbsent(key.hash(), hash -> new ArrayList<>())
-                        .add(() -> describe(subscription, key, branches));
+                byHash.computeIfAbsent(key.hash(), hash -> new ArrayList<>()).add(new Listed(subscription, key));
                 if (byHash.size() > limit) byHash.pollLastEntry();
             }
         }
+        GroupBacklogs backlogs = new GroupBacklogs(dispatcher);
+        Map<Subscription, GroupBacklogs.Result> counted = new HashMap<>();
+        Map<Subscription, BranchesByKey> branches = new HashMap<>();
         List<KeyView> rows = byHash.values().stream()
                 .flatMap(List::stream)
-                .map(Supplier::get)
+                .flatMap(row -> describe(
+                        row.subscription,
+                        row.key,
+                        counted.computeIfAbsent(row.subscription, each -> backlogs.count(each, byHash.keySet())),
+                        branches.computeIfAbsent(row.subscription, each -> new BranchesByKey(dispatcher, each)))
+                        .stream())
                 .toList();
         return new Page<>(rows, byHash.size() < limit ? "" : byHash.lastKey().toString(), Optional.empty());
     }
 
-    /** Includes at least the first page. A group that no consumer has reached counts only the messages that are known. */
+    private record Listed(Subscription subscription, KeyState<Consumer> key) {}
+
+    /** Includes at least the first page. */
     private Collection<KeyState<Consumer>> keysOf(Subscription subscription, int after, int limit) {
         Map<Integer, KeyState<Consumer>> keys = new HashMap<>();
-        dispatcher.feed(subscription).keyed().order().list(after, limit).forEach(key -> keys.put(key.hash(), key));
-        UnreachedGroups.of(subscription, dispatcher).forEach((hash, place) -> {
-            if (hash <= after) return;
-            int waiting = 1 + (keys.containsKey(hash) ? keys.get(hash).waiting() : 0);
-            keys.put(hash, new KeyState<>(hash, null, 0, waiting, KeyOrder.PARKED, place));
-        });
+        UnreachedGroups.of(subscription, dispatcher)
+                .filter(group -> group.hash() > after)
+                .forEach(group -> keys.putIfAbsent(
+                        group.hash(), new KeyState<>(group.hash(), null, 0, 1, KeyOrder.PARKED, group.place())));
+        dispatcher
+                .feed(subscription)
+                .keyed()
+                .order()
+                .list(after, limit)
+                .forEach(key -> keys.putIfAbsent(key.hash(), key));
         return keys.values();
     }
 
@@ -86,8 +97,10 @@ public final class KeyAdministration {
         for (Subscription each : subscriptions) {
             KeyedTurns keyed = dispatcher.feed(each).keyed();
             keyed.delayPostponed(hash, untilMillis);
-            Long unreached = UnreachedGroups.of(each, dispatcher).get(hash);
-            if (unreached != null) keyed.park(hash, unreached);
+            UnreachedGroups.of(each, dispatcher)
+                    .filter(group -> group.hash() == hash)
+                    .findFirst()
+                    .ifPresent(group -> keyed.park(hash, group.place()));
         }
         List<Subscription> blocked = subscriptions.stream()
                 .filter(each -> dispatcher.feed(each).keyed().order().isResting(hash))
@@ -96,20 +109,35 @@ public final class KeyAdministration {
         return blocked;
     }
 
-    private KeyView describe(Subscription subscription, KeyState<Consumer> key, BranchesByKey branches) {
-        int priority = Place.priority(key.place());
-        long offset = Place.queueOffset(key.place());
-        boolean inMemory = Place.inMemory(key.place());
-        var cursor = inMemory ? subscription.inMemory(priority) : subscription.logged(priority);
-        String name = cursor.isSettled(offset) ? "" : nameOf(subscription, priority, offset, inMemory);
-        String holder = holderOf(key, branches);
-        boolean isAtLimit = counts.isAtLimit(subscription);
-        return new KeyView(name, stateOf(key), key.held(), key.waiting(), cursor.attempts(offset), holder, isAtLimit);
+    /** Empty for a group whose messages were all removed. */
+    private Optional<KeyView> describe(
+            Subscription subscription, KeyState<Consumer> key, GroupBacklogs.Result counted, BranchesByKey branches) {
+        KeyedTurns keyed = dispatcher.feed(subscription).keyed();
+        boolean isBlocked = key.restsUntilMillis() != 0 && !keyed.isSettled(key.place());
+        GroupBacklogs.Backlog backlog = counted.byHash().get(key.hash());
+        if (backlog == null && counted.isComplete() && !isBlocked && key.held() == 0) return Optional.empty();
+        int pending = backlog == null ? 0 : backlog.pending();
+        long place = isBlocked || backlog == null ? key.place() : backlog.place();
+        WaitingMessage message = messageAt(subscription, place);
+        return Optional.of(new KeyView(
+                keyed.isSettled(place)
+                        ? ""
+                        : nameOf(subscription, message.priority(), message.queueOffset(), message.inMemory()),
+                stateOf(key, isBlocked),
+                key.held(),
+                counted.isComplete() ? pending : Math.max(pending, key.waiting()),
+                message.cursor().attempts(message.queueOffset()),
+                holderOf(key, branches),
+                counts.isAtLimit(subscription),
+                !counted.isComplete()));
     }
 
-    private static String stateOf(KeyState<Consumer> key) {
-        if (key.restsUntilMillis() == KeyOrder.PARKED) return "parked";
-        if (key.restsUntilMillis() != 0) return "resting";
+    private static WaitingMessage messageAt(Subscription subscription, long place) {
+        return new WaitingMessage(subscription, Place.priority(place), Place.queueOffset(place), Place.inMemory(place));
+    }
+
+    private static String stateOf(KeyState<Consumer> key, boolean isBlocked) {
+        if (isBlocked) return key.restsUntilMillis() == KeyOrder.PARKED ? "parked" : "resting";
         return key.held() > 0 ? "held" : "free";
     }
 
@@ -157,8 +185,7 @@ public final class KeyAdministration {
         int hash = GroupId.hash(key);
         long place = keyed.order().restsFor(hash);
         if (place < 0) throw notResting(key);
-        WaitingMessage first = new WaitingMessage(
-                subscription, Place.priority(place), Place.queueOffset(place), Place.inMemory(place));
+        WaitingMessage first = messageAt(subscription, place);
         checkGivesUp(first);
         if (!dispatcher.forwarder().hasRoomFor(first)) throw noRoom(key);
         OnReturn decided = new OnReturn(OnReturn.AS_SET, "given up by an administrator", "");
@@ -185,14 +212,14 @@ public final class KeyAdministration {
     private static ProtocolException noRoom(String key) {
         return new ProtocolException(
                 ErrorCode.DISK_FULL,
-                "not enough disk space to dead-letter the first message of the message group '" + key
+                "not enough disk space to dead-letter the message that blocks the message group '" + key
                         + "'; free some space and try again, or delete the message");
     }
 
     private static ProtocolException damaged(String key) {
         return new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
-                "the first message of the message group '" + key
+                "the message that blocks the message group '" + key
                         + "' is corrupt and cannot be dead-lettered; 'larchmq keys retry' resumes the group without it");
     }
 

@@ -341,7 +341,7 @@ final class KeyedTurns implements KeyOrder.Turns {
     }
 
     /** Returns 0 for a message without a key, and for one that is damaged. */
-    private int readHash(long place) {
+    int readHash(long place) {
         Lane lane = feed.subscription().destination().lane(Place.priority(place));
         long offset = Place.queueOffset(place);
         boolean inMemory = Place.inMemory(place);
@@ -416,6 +416,13 @@ final class KeyedTurns implements KeyOrder.Turns {
         if (!handoutOf(place).isAvailable(Place.queueOffset(place))) return 0;
         int hash = readHash(place);
         return hash != 0 && !order.isResting(hash) && !order.isKeyHeld(hash) && isParked(hash, place) ? hash : 0;
+    }
+
+    /** Whether a message has parked its key, or will in its turn. */
+    boolean parksItsKey(long place) {
+        if (handoutOf(place).cursor().attempts(Place.queueOffset(place)) == 0 || !keepsOrder()) return false;
+        int hash = readHash(place);
+        return hash != 0 && (order.isParkedFor(hash, place) || isParked(hash, place));
     }
 
     /** Parks a key before the turn of the message that {@link #keyToBeParkedBy} has named it for. */

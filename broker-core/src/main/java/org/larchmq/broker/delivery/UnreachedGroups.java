@@ -1,8 +1,7 @@
 package org.larchmq.broker.delivery;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.order.Place;
 import org.larchmq.broker.state.Cursor;
@@ -15,38 +14,34 @@ import org.larchmq.broker.state.Subscription;
  */
 @NullMarked
 final class UnreachedGroups {
-    /** Bounds the reads of one search. Further groups appear as the first ones are resolved. */
-    private static final int MAX_EXAMINED = 1_000;
+    /** @param place a message that has used up its attempts; a group with several appears once for each */
+    record Group(int hash, long place) {}
 
     private UnreachedGroups() {}
 
-    /** Maps the hash of each group to the place of its first exhausted message. */
-    static Map<Integer, Long> of(Subscription subscription, Dispatcher dispatcher) {
+    /** Searches lazily, among the first {@link GroupBacklogs#MAX_ROWS} exhausted messages. */
+    static Stream<Group> of(Subscription subscription, Dispatcher dispatcher) {
         RedeliveryRules rules = dispatcher.redeliveryRules();
         if (!rules.parksKeys(subscription.destination()) || !rules.keepsOrder(subscription.destination()))
-            return Map.of();
+            return Stream.empty();
         int maxDeliveries = rules.maxDeliveries(subscription);
-        Map<Integer, Long> groups = new LinkedHashMap<>();
-        for (Lane lane : subscription.destination().lanes()) {
-            int priority = lane.priority();
-            LongStream.concat(
-                            exhausted(subscription.logged(priority), maxDeliveries)
-                                    .map(offset -> Place.of(priority, offset, false)),
-                            exhausted(subscription.inMemory(priority), maxDeliveries)
-                                    .map(offset -> Place.of(priority, offset, true)))
-                    .forEach(place -> {
-                        int hash = dispatcher.feed(subscription).keyed().keyToBeParkedBy(place);
-                        if (hash != 0) groups.putIfAbsent(hash, place);
-                    });
-        }
-        return groups;
+        return subscription.destination().lanes().stream()
+                .map(Lane::priority)
+                .flatMapToLong(priority -> LongStream.concat(
+                        exhausted(subscription.logged(priority), maxDeliveries)
+                                .map(offset -> Place.of(priority, offset, false)),
+                        exhausted(subscription.inMemory(priority), maxDeliveries)
+                                .map(offset -> Place.of(priority, offset, true))))
+                .limit(GroupBacklogs.MAX_ROWS)
+                .mapToObj(
+                        place -> new Group(dispatcher.feed(subscription).keyed().keyToBeParkedBy(place), place))
+                .filter(group -> group.hash != 0);
     }
 
     private static LongStream exhausted(Cursor cursor, int maxDeliveries) {
         return LongStream.iterate(
-                        cursor.firstWithAttempts(0, maxDeliveries),
-                        offset -> offset >= 0,
-                        offset -> cursor.firstWithAttempts(offset + 1, maxDeliveries))
-                .limit(MAX_EXAMINED);
+                cursor.firstWithAttempts(0, maxDeliveries),
+                offset -> offset >= 0,
+                offset -> cursor.firstWithAttempts(offset + 1, maxDeliveries));
     }
 }

@@ -455,6 +455,10 @@ public final class KeyOrder<C extends Taker> {
                 .min();
     }
 
+    public boolean isParkedFor(int hash, long place) {
+        return restsFor(hash) == place && keys.get(hash).restsUntilMillis == PARKED;
+    }
+
     /** Whether a key is parked or waits for a redelivery. */
     public boolean isResting(int hash) {
         Key<C> key = keys.get(hash);

@@ -259,6 +259,7 @@ public interface Views {
      * A JMSXGroupID that is held or blocked.
      *
      * @param waitingLimitReached whether so many messages wait for all keys of the list together that consumers wait too
+     * @param waitingIsMinimum whether the backlog is too long to be counted whole, so that more messages may wait
      */
     record KeyView(
             String name,
@@ -267,7 +268,19 @@ public interface Views {
             int waiting,
             int attempts,
             String holder,
-            boolean waitingLimitReached) {}
+            boolean waitingLimitReached,
+            boolean waitingIsMinimum) {
+        public KeyView(
+                String name,
+                String state,
+                int held,
+                int waiting,
+                int attempts,
+                String holder,
+                boolean waitingLimitReached) {
+            this(name, state, held, waiting, attempts, holder, waitingLimitReached, false);
+        }
+    }
 
     /**
      * What a destination retains.

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.administration.KeyOwner;
+import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.session.DeliveryStatus.Progress;
 import org.larchmq.broker.session.Views.KeyView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.shard.OrdersQueue;
@@ -103,8 +105,8 @@ class KeyAdministrationTest extends OrdersQueue {
         if (restarts) restart();
         assertThat(keys())
                 .filteredOn(KeyView::state, "parked")
-                .extracting(KeyView::name, KeyView::attempts)
-                .containsExactly(tuple("a", 1));
+                .extracting(KeyView::name, KeyView::waiting, KeyView::attempts)
+                .containsExactly(tuple("a", 2, 1));
         assertThat(warning()).get().asString().contains("in group 'a' of queue://orders");
     }
 
@@ -128,6 +130,10 @@ class KeyAdministrationTest extends OrdersQueue {
         parkUnreached(restarts);
         admin("keys retry a\torders");
         assertThat(warning()).isEmpty();
+        assertThat(keys())
+                .filteredOn(KeyView::name, "a")
+                .extracting(KeyView::state, KeyView::waiting, KeyView::attempts)
+                .containsExactly(tuple("free", 2, 1));
         pass(60_000);
         Worker next = worker(10, selects ? ANY : "");
         assertThat(next.got()).containsExactlyInAnyOrder(1, 2, 3).containsSubsequence(1, 2);
@@ -148,6 +154,80 @@ class KeyAdministrationTest extends OrdersQueue {
         if (command.equals("retry")) admin("keys retry a\torders");
         assertThat(worker(10, selects ? ANY : "").got())
                 .isEqualTo(command.equals("retry") ? List.of(1, 2, 3) : List.of(1));
+    }
+
+    @Test
+    void theExhaustedMessageIsDeadLetteredAndNotAnEarlierOne() {
+        parkAtOnce();
+        Worker first = worker(3);
+        sendKeys("aaa");
+        first.fail(2);
+        first.disconnect();
+        restart();
+        admin("keys deadletter a\torders");
+        assertThat(numbersIn("DLQ")).containsExactly(2);
+        assertGot(worker(10), 1, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupCountsMessagesThatDeliveryHasNotReached(boolean persistent) {
+        Worker worker = worker(1);
+        sendKeys("a.aba", persistent);
+        send(message().key("a").priority(9), message().key("a").priority(1));
+        assertGot(worker, 1);
+        assertThat(keys())
+                .extracting(KeyView::name, KeyView::held, KeyView::waiting, KeyView::waitingIsMinimum)
+                .containsExactly(tuple("a", 1, 4, false));
+    }
+
+    @Test
+    void aCountThatStopsBeforeTheEndOfTheBacklogIsMarked() {
+        worker(1);
+        send(2, message().key("a"));
+        for (int sent = 0; sent < GroupBacklogs.MAX_ROWS; sent += 1_000) send(1_000, message());
+        send(message().key("a"));
+        assertThat(keys())
+                .extracting(KeyView::name, KeyView::waiting, KeyView::waitingIsMinimum)
+                .containsExactly(tuple("a", 1, true));
+    }
+
+    @Test
+    void thousandsOfParkedGroupsAreListedAfterARestart() {
+        parkAtOnce();
+        Worker worker = worker(PLENTY);
+        for (int number : numbers(1, 1_200)) post(message().key("" + number));
+        broker.run();
+        for (int number : numbers(1, 1_200)) worker.fail(number);
+        restart();
+        assertThat(keys()).filteredOn(KeyView::state, "parked").hasSize(1_200);
+        admin("keys deadletter 1200\torders");
+        assertThat(numbersIn("DLQ")).containsExactly(1_200);
+    }
+
+    @Test
+    void aGroupWithoutMessagesIsNotListed() {
+        parkUnreached(false);
+        admin("keys retry a\torders");
+        purge("");
+        assertThat(keys()).isEmpty();
+    }
+
+    private Progress progressOf(int number) {
+        return DeliveryStatuses.of(new WaitingMessage(subscription(), 4, number - 1, false), broker.dispatcher())
+                .state();
+    }
+
+    @Test
+    void aMessageIsParkedExactlyWhileItsGroupIs() {
+        park(worker(PLENTY)).disconnect();
+        set("redelivery.maxDeliveries", 5);
+        assertThat(List.of(progressOf(1), progressOf(2))).containsExactly(Progress.PARKED, Progress.READY);
+        set("redelivery.maxDeliveries", 1);
+        admin("keys retry a\torders");
+        assertThat(progressOf(1)).isEqualTo(Progress.READY);
+        restart();
+        assertThat(progressOf(1)).isEqualTo(Progress.PARKED);
     }
 
     static IntStream seeds() {
@@ -180,6 +260,13 @@ class KeyAdministrationTest extends OrdersQueue {
             List<KeyView> parked =
                     keys().stream().filter(key -> key.state().equals("parked")).toList();
             assertThat(warning().isPresent()).isEqualTo(!parked.isEmpty());
+            List<Integer> pending = new ArrayList<>(numbers(1, groups.length()));
+            pending.removeAll(acknowledged);
+            pending.removeAll(numbersIn("DLQ"));
+            for (KeyView key : keys())
+                assertThat(pending)
+                        .filteredOn(number -> groups.startsWith(key.name(), number - 1))
+                        .hasSize(key.waiting());
             for (KeyView key : parked)
                 if (random.nextBoolean())
                     admin("keys " + (random.nextBoolean() ? "retry " : "deadletter ") + key.name() + "\torders");
@@ -198,7 +285,7 @@ class KeyAdministrationTest extends OrdersQueue {
         Worker worker = park(worker(PLENTY));
         admin("change purge 1\tbegin\torders");
         assertThat(decide("deadletter", "a").code()).isEqualTo(ErrorCode.ILLEGAL_STATE);
-        pass(20_000);
+        pass(100);
         assertGot(worker, 2);
         assertThat(numbersIn("DLQ")).isEmpty();
     }

@@ -41,6 +41,7 @@ final class DisplayTerms {
             entry("trail", "history"),
             entry("unsettledBytes", "backlog size"),
             entry("waiting", "pending"),
+            entry("waitingIsMinimum", "more may be pending"),
             entry("waitingLimitReached", "pending limit reached"),
             entry("wantedReplicas", "replication factor"),
             entry("what", "operation"));

@@ -114,7 +114,7 @@ final class PendingOperations {
                         .does(call -> decideKey(call, false)),
                 changing(
                                 "keys deadletter",
-                                "Dead-letter the first message of a blocked message group, so that the group continues.")
+                                "Dead-letter the message that blocks a message group, so that the group continues.")
                         .shards(ShardPlan.ANY_HOLDER)
                         .with(OWNER, KEY, CLIENT)
                         .does(call -> decideKey(call, true)));
@@ -230,7 +230,7 @@ final class PendingOperations {
         call.change(changes -> changes.decideKey(owner, call.get(KEY), deadLetters));
         return Outcome.of(
                 deadLetters
-                        ? "Moved the first message of the group to the dead-letter queue"
+                        ? "Moved the message that blocked the group to the dead-letter queue"
                         : "Redelivering the first message of the group",
                 1);
     }

@@ -165,12 +165,12 @@ const keys = queue => list('keys list', {
     column('Group', 'name'),
     column('State', ({state}) => ({held: 'assigned', resting: 'retrying'}[state] ?? state)),
     figure('Unacknowledged', 'held'),
-    figure('Pending', 'waiting'),
+    figure('Pending', ({waiting, waitingIsMinimum}) => `${waitingIsMinimum ? 'at least ' : ''}${number(waiting)}`),
     figure('Failed attempts', 'attempts'),
     column('Consumer', 'holder'),
     actions(({name: key, shard, state}) => ['resting', 'parked'].includes(state) && [
       action('Retry', 'keys retry', {values: {queue, key, shard}, help: 'Redelivers the first message of this group now.'}),
-      action('Dead-letter', 'keys deadletter', {values: {queue, key, shard}, help: 'Dead-letters the first message, so that the group continues.'}),
+      action('Dead-letter', 'keys deadletter', {values: {queue, key, shard}, help: 'Dead-letters the message that blocks this group, so that it continues.'}),
     ]),
   ],
 });
