@@ -42,6 +42,9 @@ public record KeyOwner(boolean isSubscription, String name, String client, boole
         Subscription durable = state.findSubscription(true, client, name);
         Subscription found = durable != null ? durable : state.findSubscription(false, client, name);
         if (found != null) return found;
-        throw new ProtocolException(ErrorCode.SUBSCRIPTION_UNKNOWN, "there is no subscription '" + name + "'");
+        throw new ProtocolException(
+                ErrorCode.SUBSCRIPTION_UNKNOWN,
+                "there is no subscription '" + name + "' "
+                        + (client.isEmpty() ? "without a client ID" : "with the client ID '" + client + "'"));
     }
 }

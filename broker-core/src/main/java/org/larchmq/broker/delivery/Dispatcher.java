@@ -129,6 +129,15 @@ public final class Dispatcher implements DeliveryTurn {
         forwarder.keepFailureTimeIn(queueModes::keepsLastValues);
     }
 
+    /** Restores the redelivery delays, and the groups with exhausted messages. To be called before anything is handed out. */
+    public void recovered() {
+        redeliveries.recovered();
+        for (Destination destination : state.destinations())
+            for (Subscription subscription : destination.subscriptions())
+                UnreachedGroups.of(subscription, this)
+                        .forEach(group -> feed(subscription).keyed().requeue(group.hash(), group.place()));
+    }
+
     /** The feed of a subscription, made when it is asked for first. */
     public Feed feed(Subscription subscription) {
         Feed feed = feeds.get(subscription);

@@ -48,6 +48,7 @@ final class GroupBacklogs {
         Feed feed = dispatcher.feed(subscription);
         Map<Integer, Backlog> found = new HashMap<>();
         List<Lane> lanes = subscription.destination().lanes();
+        dispatcher.message().takeReads(); // earlier reads do not count
         boolean isComplete = true;
         for (int i = lanes.size() - 1; i >= 0 && isComplete; i--)
             isComplete =

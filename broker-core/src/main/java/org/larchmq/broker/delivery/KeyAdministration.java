@@ -233,6 +233,7 @@ public final class KeyAdministration {
         return new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
                 "the message group '" + key
-                        + "' is neither waiting for redelivery nor parked; 'larchmq keys list' shows those that are");
+                        + "' is neither waiting for redelivery nor parked; 'larchmq keys list' shows the state of each group."
+                        + " An unassigned one waits for a consumer, and 'larchmq message move' can take its messages away");
     }
 }

@@ -189,9 +189,18 @@ final class KeyedTurns implements KeyOrder.Turns {
     /** Null when the message is to be passed over. */
     private Consumer takerOf(int hash, long place, Consumer asking, Line<Consumer> line) {
         Consumer taker = order.takerOf(hash, place, asking, line);
-        if (taker == null || !isParked(hash, place)) return taker;
-        order.rest(hash, place, KeyOrder.PARKED);
+        long exhausted = taker == null ? -1 : exhaustedHead(hash, place);
+        if (exhausted < 0) return taker;
+        order.rest(hash, exhausted, KeyOrder.PARKED);
         return null;
+    }
+
+    /** What parks a key in the turn of a message: that one, or the next of another priority; -1 for none. */
+    private long exhaustedHead(int hash, long place) {
+        if (isParked(hash, place)) return place;
+        for (long head : order.headsOfOtherPriorities(hash, place))
+            if (handoutOf(head).isUnheld(Place.queueOffset(head)) && isParked(hash, head)) return head;
+        return -1;
     }
 
     /** Whether the attempts of a message are used up, and it stays at the head of its key: known by now, or since before the start. */
@@ -281,7 +290,7 @@ final class KeyedTurns implements KeyOrder.Turns {
     boolean mayReclaim(Consumer consumer, int priority, long offset, boolean inMemory) {
         int hash = keepsOrder() ? messageHash() : 0;
         long place = Place.of(priority, offset, inMemory);
-        return hash == 0 || order.mayTakeOutOfTurn(hash, place, consumer) && !isParked(hash, place);
+        return hash == 0 || order.mayTakeOutOfTurn(hash, place, consumer) && exhaustedHead(hash, place) < 0;
     }
 
     /** A consumer was given the message out of turn. */
@@ -427,8 +436,13 @@ final class KeyedTurns implements KeyOrder.Turns {
 
     /** Parks a key before the turn of the message that {@link #keyToBeParkedBy} has named it for. */
     void park(int hash, long place) {
-        handoutOf(place).take(Place.queueOffset(place));
         order.rest(hash, place, KeyOrder.PARKED);
+        requeue(hash, place);
+    }
+
+    /** Lets a ready message wait with its key, like one that has come back. */
+    void requeue(int hash, long place) {
+        handoutOf(place).take(Place.queueOffset(place));
         passOver(hash, place);
     }
 

@@ -9,8 +9,8 @@ import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Subscription;
 
 /**
- * Finds the parked groups that no consumer has reached, as after a restart. Delivery parks a group only in the turn of its exhausted
- * message, so these are derived from the stored attempts. Changes nothing about delivery. Shard thread only.
+ * Finds the parked groups that no consumer has reached, as after a restart. Delivery parks a group only in the turn of one of its
+ * messages, so these are derived from the stored attempts. Changes nothing about delivery. Shard thread only.
  */
 @NullMarked
 final class UnreachedGroups {
@@ -19,11 +19,12 @@ final class UnreachedGroups {
 
     private UnreachedGroups() {}
 
-    /** Searches lazily, among the first {@link GroupBacklogs#MAX_ROWS} exhausted messages. */
+    /** Searches lazily. */
     static Stream<Group> of(Subscription subscription, Dispatcher dispatcher) {
         RedeliveryRules rules = dispatcher.redeliveryRules();
-        if (!rules.parksKeys(subscription.destination()) || !rules.keepsOrder(subscription.destination()))
-            return Stream.empty();
+        if (!subscription.hasAttempts()
+                || !rules.parksKeys(subscription.destination())
+                || !rules.keepsOrder(subscription.destination())) return Stream.empty();
         int maxDeliveries = rules.maxDeliveries(subscription);
         return subscription.destination().lanes().stream()
                 .map(Lane::priority)
@@ -32,7 +33,6 @@ final class UnreachedGroups {
                                 .map(offset -> Place.of(priority, offset, false)),
                         exhausted(subscription.inMemory(priority), maxDeliveries)
                                 .map(offset -> Place.of(priority, offset, true))))
-                .limit(GroupBacklogs.MAX_ROWS)
                 .mapToObj(
                         place -> new Group(dispatcher.feed(subscription).keyed().keyToBeParkedBy(place), place))
                 .filter(group -> group.hash != 0);

@@ -1,10 +1,13 @@
 package org.larchmq.broker.order;
 
+import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 
 /** One key of which something is held or waits; see {@link KeyOrder}, which alone changes it. */
 final class Key<C extends Taker> {
+    static final long[] NO_PLACES = {};
+
     final int hash;
     /** Who holds messages of it; null for nobody, or a branch that was prepared before the start. */
     C holder;
@@ -191,6 +194,17 @@ final class Key<C extends Taker> {
         if (row == null) return true;
         return (row.waiting.isEmpty() || place <= row.waiting.first())
                 && (row.calledUp == Row.NONE || place <= row.calledUp);
+    }
+
+    /** The first message of each row of another priority. Most keys have none. */
+    long[] headsOfOtherPriorities(long place) {
+        long[] heads = NO_PLACES;
+        for (Row<C> row = firstRow; row != null; row = row.next) {
+            if (row.isDone() || Place.priority(row.lane) == Place.priority(place)) continue;
+            heads = Arrays.copyOf(heads, heads.length + 1);
+            heads[heads.length - 1] = row.isNextWaiting() ? row.waiting.first() : row.calledUp;
+        }
+        return heads;
     }
 
     /** Messages that wait in the line in which most do: others may wait in several. */

@@ -133,6 +133,12 @@ public final class KeyOrder<C extends Taker> {
         return key.line == line && key.holder.takesUnasked() ? key.holder : null;
     }
 
+    /** The next messages of a key that wait or are called up, in the priorities other than that of a message. */
+    public long[] headsOfOtherPriorities(int hash, long place) {
+        Key<C> key = keys.get(hash);
+        return key == null ? Key.NO_PLACES : key.headsOfOtherPriorities(place);
+    }
+
     /**
      * A message was given to a consumer. Returns whether others of its key may wait: then {@link #goOn(int)} is to be called, once
      * after several of one key.

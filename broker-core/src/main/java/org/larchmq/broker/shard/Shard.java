@@ -414,7 +414,7 @@ public final class Shard {
         positions.assigner().begin();
         missingSettings.begin();
         resumable.takeOver(cycle, owed);
-        dispatcher.redeliveries().recovered();
+        dispatcher.recovered();
         retention.applyToAll();
         placement.begin();
         List.copyOf(state.destinations()).forEach(this::watchFailures);

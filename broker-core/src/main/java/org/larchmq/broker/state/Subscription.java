@@ -255,6 +255,17 @@ public final class Subscription {
                 || destination.lanes().stream().anyMatch(lane -> lane.logged().endOffset() > lane.visibleEnd());
     }
 
+    /** Whether an unsettled message has a failed attempt. */
+    public boolean hasAttempts() {
+        for (int priority = 0; priority < Destination.PRIORITIES; priority++)
+            if (hasAttempts(logged[priority]) || hasAttempts(inMemory[priority])) return true;
+        return false;
+    }
+
+    private static boolean hasAttempts(Cursor cursor) {
+        return cursor != null && cursor.firstWithAttempts(0, 1) >= 0;
+    }
+
     /** Messages not settled yet, in the log and in memory. */
     public long unsettled() {
         long sum = 0;

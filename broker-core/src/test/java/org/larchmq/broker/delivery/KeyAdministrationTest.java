@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,8 +96,8 @@ class KeyAdministrationTest extends OrdersQueue {
         assertThat(keys()).extracting(KeyView::name, KeyView::state).containsExactly(tuple("a", "parked"));
     }
 
-    /** Leaves message 1 of the key "a" exhausted, without a consumer that could reach it. */
-    private void parkUnreached(boolean restarts) {
+    /** Leaves message 1 of the key "a" exhausted, without a consumer. */
+    private void parkWithoutConsumer(boolean restarts) {
         parkAtOnce();
         Worker worker = worker(1);
         sendKeys("aab");
@@ -117,7 +118,7 @@ class KeyAdministrationTest extends OrdersQueue {
     @ParameterizedTest
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
     void aGroupWithoutConsumersCanBeDeadLettered(boolean restarts, boolean selects) {
-        parkUnreached(restarts);
+        parkWithoutConsumer(restarts);
         admin("keys deadletter a\torders");
         assertThat(warning()).isEmpty();
         assertThat(numbersIn("DLQ")).containsExactly(1);
@@ -127,7 +128,7 @@ class KeyAdministrationTest extends OrdersQueue {
     @ParameterizedTest
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
     void aRetryWaitsForTheNextConsumer(boolean restarts, boolean selects) {
-        parkUnreached(restarts);
+        parkWithoutConsumer(restarts);
         admin("keys retry a\torders");
         assertThat(warning()).isEmpty();
         assertThat(keys())
@@ -154,6 +155,37 @@ class KeyAdministrationTest extends OrdersQueue {
         if (command.equals("retry")) admin("keys retry a\torders");
         assertThat(worker(10, selects ? ANY : "").got())
                 .isEqualTo(command.equals("retry") ? List.of(1, 2, 3) : List.of(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aHigherPriorityDoesNotPassAParkedMessage(boolean restarts, boolean selects) {
+        parkWithoutConsumer(restarts);
+        assertThat(new KeyCounts(broker.dispatcher()).heldOrBlocked(subscription()))
+                .isEqualTo(keys().size());
+        send(message().key("a").priority(9));
+        Worker next = worker(10, selects ? ANY : "");
+        assertGot(next, 3);
+        admin("keys deadletter a\torders");
+        assertThat(numbersIn("DLQ")).containsExactly(1);
+        assertThat(next.got()).containsExactlyInAnyOrder(2, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesThatWereExhaustedTogetherAreDeadLetteredOneByOne(boolean restarts) {
+        parkAtOnce();
+        Worker worker = worker(2);
+        sendKeys("aaa");
+        worker.fail(1, 2);
+        worker.disconnect();
+        if (restarts) restart();
+        for (int pending = 3; pending > 1; pending--) {
+            assertThat(keys()).extracting(KeyView::state, KeyView::waiting).containsExactly(tuple("parked", pending));
+            admin("keys deadletter a\torders");
+        }
+        assertThat(numbersIn("DLQ")).containsExactly(1, 2);
+        assertGot(worker(10), 3);
     }
 
     @Test
@@ -207,7 +239,7 @@ class KeyAdministrationTest extends OrdersQueue {
 
     @Test
     void aGroupWithoutMessagesIsNotListed() {
-        parkUnreached(false);
+        parkWithoutConsumer(false);
         admin("keys retry a\torders");
         purge("");
         assertThat(keys()).isEmpty();
@@ -240,7 +272,10 @@ class KeyAdministrationTest extends OrdersQueue {
         Random random = new Random(seed);
         String groups = "abacbaacbcab";
         parkAtOnce();
-        sendKeys(groups);
+        boolean mixesPriorities = seed % 2 == 1;
+        IntUnaryOperator priorityOf = number -> mixesPriorities && number % 3 == 0 ? 9 : 4;
+        for (int number : numbers(1, groups.length()))
+            send(message().key(groups.substring(number - 1, number)).priority(priorityOf.applyAsInt(number)));
         List<Integer> acknowledged = new ArrayList<>();
         for (int round = 0; orders().unsettledMessages() > 0; round++) {
             assertThat(round).isLessThan(300);
@@ -249,7 +284,8 @@ class KeyAdministrationTest extends OrdersQueue {
             if (got.isEmpty()) assertThat(warning()).isPresent();
             for (int number : got) {
                 if (random.nextInt(3) == 0) {
-                    worker.fail(number);
+                    if (random.nextBoolean()) worker.fail(number);
+                    else worker.rollBack();
                     break;
                 }
                 worker.acknowledge(number);
@@ -272,10 +308,12 @@ class KeyAdministrationTest extends OrdersQueue {
                     admin("keys " + (random.nextBoolean() ? "retry " : "deadletter ") + key.name() + "\torders");
         }
         for (char group : "abc".toCharArray())
-            assertThat(acknowledged.stream()
-                            .filter(number -> groups.charAt(number - 1) == group)
-                            .toList())
-                    .isSorted();
+            for (int priority : new int[] {4, 9})
+                assertThat(acknowledged.stream()
+                                .filter(number ->
+                                        groups.charAt(number - 1) == group && priorityOf.applyAsInt(number) == priority)
+                                .toList())
+                        .isSorted();
         acknowledged.addAll(numbersIn("DLQ"));
         assertThat(acknowledged).containsExactlyInAnyOrderElementsOf(numbers(1, groups.length()));
     }
