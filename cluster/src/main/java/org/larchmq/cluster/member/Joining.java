@@ -216,7 +216,7 @@ final class Joining {
             return "the brokers at " + self.address() + " and " + other.address()
                     + " belong to two clusters that are both"
                     + " called '" + self.clusterName()
-                    + "': one was created by 'larchmq cluster recover' or a repeated --bootstrap. Each may"
+                    + "': one was created by a restore, 'larchmq cluster recover' or a repeated --bootstrap. Each may"
                     + " hold confirmed messages. Remedy: delete no data directory; stop the unwanted cluster,"
                     + " move its data aside, start its brokers with --seed and without --bootstrap, and see"
                     + " 'Two clusters with one name' in the manual";

@@ -42,7 +42,8 @@ public record ClusterStatus(
         Layout layout) {
     /** What to do about {@link #otherClusters}. */
     public static final String OTHER_CLUSTER_REMEDY =
-            "Keep one cluster. Stop the other brokers, move their data directories aside,"
+            "Choose the cluster to keep, which may not be this broker's: compare 'larchmq cluster status' on both."
+                    + " Stop the brokers of the unwanted one, move their data directories aside,"
                     + " and start them with --seed, without --bootstrap, and each with its own cluster.advertise."
                     + " To recover their messages, see 'Two clusters with one name' in the manual";
 

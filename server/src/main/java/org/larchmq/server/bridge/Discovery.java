@@ -102,7 +102,7 @@ public final class Discovery {
     }
 
     private String explain(String reason) {
-        return "cannot list the other broker's destinations: " + reason
+        return "cannot list the other broker's destinations: " + reason.replaceFirst("\\.$", "")
                 + ". Remedy: check its address and the login, and " + lister.requirement();
     }
 }

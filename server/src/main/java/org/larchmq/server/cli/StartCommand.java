@@ -106,7 +106,7 @@ final class StartCommand implements Callable<Integer> {
                 ExitCodes.FAILED,
                 data.directory() + " is not a data directory, but has a backup in "
                         + Stream.of(backups).map(File::toString).sorted().collect(Collectors.joining(" and "))
-                        + ". Remedy: to restore, give this broker's backup as --data; to start empty, move the backups elsewhere");
+                        + ". Remedy: to restore, give a copy of this broker's backup as --data; to start empty, move the backups elsewhere");
     }
 
     /** A second start of the same broker would fail at its port, with the useless remedy of choosing another one. */
