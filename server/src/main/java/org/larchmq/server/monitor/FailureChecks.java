@@ -29,13 +29,13 @@ final class FailureChecks {
                     "In an outage, wait. If the message itself is the cause, end its wait with 'larchmq keys deadletter'"
                             + " for a group, or with 'larchmq message move'"));
         if (!failures.parkedMessage().isEmpty())
-            warnings.add(
-                    new Check(
-                            Name.PARKED,
-                            Check.Status.WARNING,
-                            failures.parkedMessage() + " has used up its attempts, and its group is parked",
-                            "Deliver it again with 'larchmq keys retry', or let the group continue without it with"
-                                    + " 'larchmq keys deadletter'. 'larchmq keys list' shows all parked groups of a queue or subscription"));
+            warnings.add(new Check(
+                    Name.PARKED,
+                    Check.Status.WARNING,
+                    failures.parkedMessage() + " has used up its attempts, and its group is parked",
+                    "Deliver it again with 'larchmq keys retry', or let the group continue without it with"
+                            + " 'larchmq keys deadletter'. This warning names one group at a time;"
+                            + " 'larchmq keys list' shows all parked groups of a queue or subscription"));
         if (!failures.refusedSource().isEmpty())
             warnings.add(new Check(
                     Name.REFUSED_SENDS,
