@@ -323,7 +323,7 @@ paths:
   /api/v1/history:
     get:
       operationId: history
-      summary: Show up to an hour of message rates. A destination outside the 50 busiest is sampled only from the first request.
+      summary: Show up to an hour of message rates. Only the 50 busiest destinations and the last 100 requested are sampled.
       responses:
         '200':
           description: Done.

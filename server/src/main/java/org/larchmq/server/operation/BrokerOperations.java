@@ -78,8 +78,8 @@ public final class BrokerOperations {
                         .lists(Check.class, BrokerOperations::check),
                 reading(
                                 "history",
-                                "Show up to an hour of message rates. A destination outside the 50 busiest is sampled only"
-                                        + " from the first request.")
+                                "Show up to an hour of message rates. Only the 50 busiest destinations and the last 100"
+                                        + " requested are sampled.")
                         .shards(ShardPlan.summary(
                                 ShardedHistory.SAMPLE, (shards, answers) -> ShardedHistory.merge(answers)))
                         .with(OF)
