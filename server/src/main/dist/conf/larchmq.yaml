@@ -109,7 +109,7 @@ mqtt:
   ## Port for MQTT over WebSocket with TLS; needs tls.certificate. auto: closed.
   # webSocketTlsPort: auto
 
-  ## Largest packet from an MQTT client, from 1KiB to 256MiB.
+  ## Largest packet from an MQTT client, from 1KiB to 256MiB. CONNECT is also limited to 96KiB.
   # maxPacket: 4MiB
 
   ## Messages that wait in each MQTT subscription before it drops the oldest; none: it keeps them
@@ -144,7 +144,8 @@ mqtt:
   # dropForbidden: false
 
   ## Send an MQTT client one copy of a message that matches several of its filters. Shared
-  ## subscriptions still get their own, and filters with different limits can cause repeats.
+  ## subscriptions get their own, each new filter gets its retained messages, and filters with
+  ## different limits can cause repeats.
   # mergeOverlapping: false
 
 rocketmq:
@@ -191,7 +192,8 @@ tls:
   ## scrypt). Ignored if tls.certificate is a key store. auto: read from the certificate file.
   # key: auto
 
-  ## File with the password of an encrypted key or key store. none: no password.
+  ## File with the password of an encrypted key, or the one password of a key store and its key.
+  ## none: no password.
   # keyPasswordFile: none
 
   ## The CA or peer certificates that verify clients and other brokers, in any format of
@@ -244,8 +246,8 @@ store:
   # scrubRate: 128MiB
 
   ## Total size of the messages retained for replay; the destinations that retain most are trimmed
-  ## first, and earlier if a disk fills up. The messages can take twice this much disk space. auto: a
-  ## quarter of the file system (0 means the same).
+  ## first, and earlier if a disk fills up. The messages can take twice this on disk, plus a few log
+  ## segments. auto: a quarter of the file system (0 means the same).
   # retentionMax: auto
 
   ## Total number of messages retained for replay. Rebuilding the catalog takes up to 24 bytes of

@@ -13,7 +13,11 @@ import org.larchmq.protocol.mqtt.session.SessionPolicy;
 @NullMarked
 final class MqttKeys {
     private static final SettingKey MAX_PACKET = new SettingKey(
-            "mqtt.maxPacket", SettingType.SIZE, "", "4MiB", "Largest packet from an MQTT client, from 1KiB to 256MiB.");
+            "mqtt.maxPacket",
+            SettingType.SIZE,
+            "",
+            "4MiB",
+            "Largest packet from an MQTT client, from 1KiB to 256MiB. CONNECT is also limited to 96KiB.");
     private static final SettingKey MAX_SESSIONS = new SettingKey(
             "mqtt.maxSessions",
             SettingType.WHOLE_NUMBER,
@@ -66,7 +70,8 @@ final class MqttKeys {
             "",
             "false",
             "Send an MQTT client one copy of a message that matches several of its filters. Shared"
-                    + " subscriptions still get their own, and filters with different limits can cause repeats.");
+                    + " subscriptions get their own, each new filter gets its retained messages, and filters with"
+                    + " different limits can cause repeats.");
 
     static final List<SettingKey> ALL = List.of(
             MAX_PACKET,

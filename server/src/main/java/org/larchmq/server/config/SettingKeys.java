@@ -135,7 +135,10 @@ public final class SettingKeys {
             "Private key file: PKCS#8, PKCS#1 or SEC 1, in PEM or DER, optionally encrypted (not with scrypt)."
                     + " Ignored if tls.certificate is a key store.");
     static final SettingKey TLS_KEY_PASSWORD = optional(
-            "tls.keyPasswordFile", TEXT, "no password", "File with the password of an encrypted key or key store.");
+            "tls.keyPasswordFile",
+            TEXT,
+            "no password",
+            "File with the password of an encrypted key, or the one password of a key store and its key.");
     static final SettingKey TLS_TRUST = optional(
             "tls.trust",
             TEXT,
@@ -209,7 +212,8 @@ public final class SettingKeys {
             SIZE,
             "a quarter of the file system (0 means the same)",
             "Total size of the messages retained for replay; the destinations that retain most are trimmed"
-                    + " first, and earlier if a disk fills up. The messages can take twice this much disk space.");
+                    + " first, and earlier if a disk fills up. The messages can take twice this on disk, plus a few"
+                    + " log segments.");
     static final SettingKey RETENTION_MAX_MESSAGES = auto(
             "store.retentionMaxMessages",
             WHOLE_NUMBER,
