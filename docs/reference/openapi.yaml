@@ -2967,7 +2967,7 @@ paths:
   /api/v1/mqtt/session/delete:
     post:
       operationId: mqtt.session.delete
-      summary: Disconnect an MQTT client, and delete its session and queued messages. This publishes its will.
+      summary: Disconnect an MQTT client, and delete its session and queued messages. This publishes its will, if its user may still send it.
       responses:
         '200':
           description: Done.
@@ -2998,7 +2998,7 @@ paths:
   /api/v1/mqtt/session/purge:
     post:
       operationId: mqtt.session.purge
-      summary: Delete the MQTT sessions of a user and their queued messages. This publishes their wills.
+      summary: Delete the MQTT sessions of a user and their queued messages. This publishes their wills, if the user may still send them.
       responses:
         '200':
           description: Done.
@@ -3259,7 +3259,7 @@ paths:
   /api/v1/schedule/move:
     post:
       operationId: schedule.move
-      summary: Reschedule a delayed message, unless it is large (over about 192 KiB).
+      summary: Reschedule a delayed message, unless it is large (over about 192 KiB) or would expire first.
       responses:
         '200':
           description: Done.
@@ -3571,7 +3571,7 @@ paths:
   /api/v1/keys/deadletter:
     post:
       operationId: keys.deadletter
-      summary: Dead-letter the message that blocks a message group, so that the group continues.
+      summary: Dead-letter the message that blocks a message group, so that the group continues. By default, dead letters in a dead-letter queue are refused.
       responses:
         '200':
           description: Done.

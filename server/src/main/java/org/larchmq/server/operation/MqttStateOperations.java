@@ -83,13 +83,13 @@ public final class MqttStateOperations {
                         .lists(MqttSessionView.class, MqttStateOperations::sessions),
                 Operation.destroying(
                                 "mqtt session delete",
-                                "Disconnect an MQTT client, and delete its session and queued messages. This publishes its will.")
+                                "Disconnect an MQTT client, and delete its session and queued messages. This publishes its will, if its user may still send it.")
                         .shards(ShardPlan.MAIN)
                         .with(CLIENT)
                         .does(MqttStateOperations::deleteSession),
                 Operation.destroying(
                                 "mqtt session purge",
-                                "Delete the MQTT sessions of a user and their queued messages. This publishes their wills.")
+                                "Delete the MQTT sessions of a user and their queued messages. This publishes their wills, if the user may still send them.")
                         .shards(ShardPlan.MAIN)
                         .with(OWNER, PREFIX)
                         .does(MqttStateOperations::purgeSessions),

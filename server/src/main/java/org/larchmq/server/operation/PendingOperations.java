@@ -71,7 +71,9 @@ final class PendingOperations {
                                 call -> call.get(ONE).isPresent(), ShardPlan.ANY_HOLDER))
                         .with(ONE, TO, FROM, BEFORE, TIMER, JobOperations.DELETE_RATE)
                         .does(PendingOperations::cancel),
-                changing("schedule move", "Reschedule a delayed message, unless it is large (over about 192 KiB).")
+                changing(
+                                "schedule move",
+                                "Reschedule a delayed message, unless it is large (over about 192 KiB) or would expire first.")
                         .shards(ShardPlan.ANY_HOLDER)
                         .with(MESSAGE, DUE)
                         .does(PendingOperations::move),
@@ -121,7 +123,7 @@ final class PendingOperations {
                         .does(call -> decideKey(call, false)),
                 changing(
                                 "keys deadletter",
-                                "Dead-letter the message that blocks a message group, so that the group continues.")
+                                "Dead-letter the message that blocks a message group, so that the group continues. By default, dead letters in a dead-letter queue are refused.")
                         .shards(ShardPlan.ANY_HOLDER)
                         .with(OWNER, KEY, CLIENT)
                         .does(call -> decideKey(call, true)));
