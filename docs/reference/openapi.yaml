@@ -6037,7 +6037,7 @@ paths:
   /api/v1/accesskey/delete:
     post:
       operationId: accesskey.delete
-      summary: Delete an access key. Its clients are refused from their next request.
+      summary: Delete an access key. Its clients are refused from their next request, except by a shard that is cut off.
       responses:
         '200':
           description: Done.

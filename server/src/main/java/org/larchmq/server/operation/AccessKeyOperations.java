@@ -41,7 +41,9 @@ public final class AccessKeyOperations {
                         .by(ADMIN)
                         .with(USER)
                         .answers(NewAccessKey.class, AccessKeyOperations::create),
-                destroying("accesskey delete", "Delete an access key. Its clients are refused from their next request.")
+                destroying(
+                                "accesskey delete",
+                                "Delete an access key. Its clients are refused from their next request, except by a shard that is cut off.")
                         .shards(ShardPlan.METADATA)
                         .by(ADMIN)
                         .with(KEY)
