@@ -294,7 +294,8 @@ limits:
   # maxUnsettledPerConsumer: 100000
 
   ## Maximum number of wildcard arrangements in subscriptions, up to 4096; a.*.b and c.*.d have the
-  ## same one. One client may introduce a quarter of them, and one user half.
+  ## same one. One client may introduce a quarter of them, and one user half of what the last restart
+  ## or failover left free.
   # maxWildcardArrangements: 2048
 
 redelivery:
@@ -387,7 +388,8 @@ cluster:
   ## File with the database password, relative to the data directory. none: no password.
   # discoveryPasswordFile: none
 
-  ## Voting replicas of a shard: 1, 3 or 5. Further brokers become non-voting learners.
+  ## Voting replicas of a shard: 1, 3 or 5. Further brokers join as non-voting learners. After you
+  ## lower it, remove any surplus voters.
   # replicas: 3
 
   ## Most commit log segments that are kept for a lagging voter. A replica that needs a deleted one

@@ -280,7 +280,8 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             Limits.DEFAULT.maxWildcardArrangements(),
             "Maximum number of wildcard arrangements in subscriptions, up to 4096; a.*.b and c.*.d have the"
-                    + " same one. One client may introduce a quarter of them, and one user half.");
+                    + " same one. One client may introduce a quarter of them, and one user half of what the last"
+                    + " restart or failover left free.");
 
     static final SettingKey MAX_DELIVERIES = ofDestinations(DestinationSettings.MAX_DELIVERIES, WHOLE_NUMBER);
     static final SettingKey REDELIVERY_DELAYS = ofDestinations(DestinationSettings.REDELIVERY_DELAYS, DURATIONS);
@@ -382,7 +383,8 @@ public final class SettingKeys {
             "cluster.replicas",
             WHOLE_NUMBER,
             ClusterSettings.DEFAULT_REPLICAS,
-            "Voting replicas of a shard: 1, 3 or 5. Further brokers become non-voting learners.");
+            "Voting replicas of a shard: 1, 3 or 5. Further brokers join as non-voting learners. After you lower it,"
+                    + " remove any surplus voters.");
     static final SettingKey KEEP_FOR_REPLICAS = key(
             "cluster.keepForReplicas",
             WHOLE_NUMBER,
