@@ -579,12 +579,12 @@ admin:
   # tls: auto
 
 checks:
-  ## The dead-letters health check warns above this number of messages in dead-letter and expiry
-  ## queues.
+  ## The dead-letters health check warns above this number of messages in a shard's dead-letter and
+  ## expiry queues.
   # deadLetters: 0
 
-  ## The lag health check warns when a queue or subscription has a larger backlog. Dead-letter and
-  ## expiry queues do not count.
+  ## The lag health check warns when a queue or subscription has a larger backlog on one shard.
+  ## Dead-letter and expiry queues do not count.
   # lag: 100000
 
   ## The oldest health check warns when a message has waited longer. Dead-letter and expiry queues do

@@ -69,7 +69,8 @@ public final class DestinationSettings {
     public static final DestinationSetting<Boolean> PAUSED = add(new DestinationSetting<>(
             "paused",
             "false",
-            "true: the broker stops delivering to consumers; producers can still send.",
+            "true: delivery stops, but sends are accepted. A wildcard subscription stops only if the rule covers its"
+                    + " pattern.",
             TextValues::bool));
     public static final DestinationSetting<Boolean> READ_ONLY = add(new DestinationSetting<>(
             "readOnly",
@@ -79,15 +80,15 @@ public final class DestinationSettings {
     public static final DestinationSetting<Persistence> PERSISTENCE = add(new DestinationSetting<>(
             "persistence",
             "as-sent",
-            "always: new messages become persistent, except in temporary destinations; as-sent: the sender"
-                    + " decides.",
+            "always: messages become persistent when they are sent, except to temporary destinations; as-sent: the"
+                    + " sender decides. Dead letters keep their mode.",
             text -> choice(text, "as-sent", Persistence.AS_SENT, "always", Persistence.ALWAYS),
             value -> value == Persistence.ALWAYS ? "always" : "as-sent"));
     public static final DestinationSetting<Ordering> ORDERING = add(new DestinationSetting<>(
             "ordering",
             "key",
             "key: a message group (JMSXGroupID) goes to one consumer at a time, in order within each"
-                    + " priority; none: groups are ignored.",
+                    + " priority, with the exceptions in docs/reference/ordering.md; none: groups are ignored.",
             text -> choice(text, "key", Ordering.KEY, "none", Ordering.NONE),
             value -> value == Ordering.KEY ? "key" : "none"));
     public static final DestinationSetting<Exhausted> ORDERING_EXHAUSTED = add(new DestinationSetting<>(
@@ -108,8 +109,8 @@ public final class DestinationSettings {
             "priorities",
             "honor",
             "honor: waiting messages of a higher priority go first; ignore: the priority of new"
-                    + " messages does not affect their order. Not for RocketMQ consumers that pull a topic by"
-                    + " offset.",
+                    + " messages does not affect their order. Not for messages with a lastValue.key, or RocketMQ"
+                    + " consumers that pull a topic by offset.",
             text -> choice(text, "honor", Priorities.HONOR, "ignore", Priorities.IGNORE),
             value -> value == Priorities.HONOR ? "honor" : "ignore"));
     public static final DestinationSetting<Replacement> REPLACE_SUBSCRIPTIONS = add(new DestinationSetting<>(
@@ -123,7 +124,7 @@ public final class DestinationSettings {
     public static final DestinationSetting<Boolean> EXCLUSIVE = add(new DestinationSetting<>(
             "consumers.exclusive",
             "false",
-            "true: a queue or shared subscription delivers only to its oldest started consumer; the others"
+            "true: a queue or shared subscription delivers to one started consumer at a time; the others"
                     + " stand by. Not for RocketMQ groups on a topic.",
             TextValues::bool));
 
@@ -131,8 +132,9 @@ public final class DestinationSettings {
             "consumers.timeout",
             "none",
             "How long a consumer may hold a message before it counts as a failed delivery, for example"
-                    + " 5min. An AMQP or STOMP consumer is disconnected if it settles nothing for this long. Not"
-                    + " for MQTT, RocketMQ or some non-durable subscribers; see docs/reference/redelivery.md.",
+                    + " 5min. An AMQP or STOMP consumer is disconnected if it holds messages and settles none for"
+                    + " this long. Not for MQTT, RocketMQ or some non-durable subscribers; see"
+                    + " docs/reference/redelivery.md.",
             DestinationSettings::durationOrNone,
             DestinationSettings::durationText));
 

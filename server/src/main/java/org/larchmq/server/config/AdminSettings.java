@@ -43,14 +43,15 @@ public record AdminSettings(String host, int port, boolean mayDeviate, boolean t
             SettingType.WHOLE_NUMBER,
             "",
             "0",
-            "The dead-letters health check warns above this number of messages in dead-letter and" + " expiry queues.");
+            "The dead-letters health check warns above this number of messages in a shard's dead-letter and"
+                    + " expiry queues.");
     private static final SettingKey MAX_LAG = new SettingKey(
             "checks.lag",
             SettingType.WHOLE_NUMBER,
             "",
             "100000",
-            "The lag health check warns when a queue or subscription has a larger backlog. Dead-letter and"
-                    + " expiry queues do not count.");
+            "The lag health check warns when a queue or subscription has a larger backlog on one shard."
+                    + " Dead-letter and expiry queues do not count.");
     private static final SettingKey MAX_AGE = new SettingKey(
             "checks.oldest",
             SettingType.DURATION,
