@@ -170,9 +170,9 @@ rocketmq:
   ## connection.
   # advertise: auto
 
-  ## Queues of a topic on each of its shards, for RocketMQ remoting clients; 1 to 64. If a group
-  ## divides the queues, consumers beyond their number stay idle. After it is lowered, the other
-  ## queues can still be read.
+  ## Queues of a topic on each of its shards, for RocketMQ remoting clients; 1 to 64. Retry and
+  ## dead-letter topics have one. If a group divides the queues, consumers beyond their number stay
+  ## idle. After it is lowered, the other queues can still be read.
   # queues: 8
 
   ## Largest body or batch from a RocketMQ client, uncompressed; at most 15MiB.
@@ -314,8 +314,9 @@ redelivery:
   # deadLetterQueue: DLQ
 
 expiry:
-  ## Queue for expired messages; none: they are discarded. Temporary destinations and some
-  ## non-durable subscribers always discard them.
+  ## Queue for expired messages; none: they are discarded. With redelivery.circuitBreaker, some
+  ## become dead letters instead. Temporary destinations and some non-durable subscribers always
+  ## discard them.
   # queue: none
 
 schedule:

@@ -196,24 +196,25 @@ public final class DestinationSettings {
     public static final DestinationSetting<Long> CIRCUIT_BREAKER = add(new DestinationSetting<>(
             "redelivery.circuitBreaker",
             "none",
-            "Postpones dead-lettering for up to this long while no other message succeeds, for example 6h."
-                    + " Repeated failures slow delivery to one message per second. Not for RocketMQ consumers that"
-                    + " pull by offset.",
+            "Postpones dead-lettering for up to this long while no other message succeeds, for example"
+                    + " 6h. Repeated failures slow delivery to one message per second. Not for RocketMQ groups that"
+                    + " pull by offset or are in rocketmq.popGroups.",
             DestinationSettings::durationOrNone,
             DestinationSettings::durationText));
 
     public static final DestinationSetting<Optional<String>> EXPIRY_QUEUE = add(new DestinationSetting<>(
             "expiry.queue",
             "none",
-            "Queue for expired messages; none: they are discarded. Temporary destinations and some non-durable"
-                    + " subscribers always discard them.",
+            "Queue for expired messages; none: they are discarded. With redelivery.circuitBreaker, some"
+                    + " become dead letters instead. Temporary destinations and some non-durable subscribers always"
+                    + " discard them.",
             text -> text.equals("none") ? Optional.empty() : Optional.of(queueName(text))));
 
     public static final DestinationSetting<Long> TIME_TO_LIVE = add(new DestinationSetting<>(
             "expiry.timeToLive",
             "none",
-            "Time to live of messages that are sent without one, for example 14d. In a queue it also applies to dead"
-                    + " letters and moved messages, from their arrival.",
+            "Time to live of messages that are sent without one, for example 14d. In a queue it also"
+                    + " applies, from their arrival, to dead letters and to moved messages that have none.",
             DestinationSettings::durationOrNone));
 
     public static final DestinationSetting<Long> LIMIT_MESSAGES = add(new DestinationSetting<>(
@@ -249,7 +250,8 @@ public final class DestinationSettings {
             "retention.time",
             "none",
             "How long persistent messages that arrive from now on are kept for replay, for example 7d. A"
-                    + " size bound or a filling disk can shorten it. RocketMQ topics default to 3d.",
+                    + " size bound, a filling disk or a message's expiry can shorten it. RocketMQ topics default to"
+                    + " 3d.",
             DestinationSettings::durationOrNone));
 
     public static final DestinationSetting<Long> RETENTION_SIZE = add(new DestinationSetting<>(
@@ -296,9 +298,9 @@ public final class DestinationSettings {
     public static final DestinationSetting<Integer> ROCKETMQ_QUEUES = add(new DestinationSetting<>(
             "rocketmq.queues",
             "8",
-            "Queues of a topic on each of its shards, for RocketMQ remoting clients; 1 to 64. If a group"
-                    + " divides the queues, consumers beyond their number stay idle. After it is lowered, the other"
-                    + " queues can still be read.",
+            "Queues of a topic on each of its shards, for RocketMQ remoting clients; 1 to 64. Retry and"
+                    + " dead-letter topics have one. If a group divides the queues, consumers beyond their number"
+                    + " stay idle. After it is lowered, the other queues can still be read.",
             text -> wholeNumber(text, 1, 64),
             String::valueOf));
 
@@ -312,7 +314,8 @@ public final class DestinationSettings {
     public static final DestinationSetting<Boolean> ROCKETMQ_BROADCASTING = add(new DestinationSetting<>(
             "rocketmq.broadcasting",
             "true",
-            "false: RocketMQ's broadcasting push consumers are refused. On a retry topic, it applies to that group.",
+            "false: RocketMQ's broadcasting push consumers are refused, unless they set"
+                    + " postSubscriptionWhenPull. On a retry topic, it applies to that group.",
             TextValues::bool));
 
     public static final DestinationSetting<Long> MQTT_MAX_QUEUED = add(new DestinationSetting<>(
