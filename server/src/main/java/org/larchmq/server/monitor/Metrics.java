@@ -303,7 +303,7 @@ public final class Metrics {
                 labels);
         out.counter(
                 prefix + "messages_expired",
-                "Messages that expired in the broker, counted per subscription.",
+                "Expired messages that were discarded or moved to an expiry queue, counted per subscription.",
                 counts.expired(),
                 labels);
         out.counter(
