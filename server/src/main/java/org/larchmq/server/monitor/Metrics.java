@@ -263,7 +263,7 @@ public final class Metrics {
                 backlog.lag().value());
         out.gauge(
                 "larchmq_oldest_message_age_seconds",
-                "Age of the oldest message in any backlog, excluding dead letters and the bounded backlogs of absent MQTT clients.",
+                "Age of the oldest message in any backlog, excluding dead-letter queues, expiry queues and the bounded backlogs of absent MQTT clients.",
                 backlog.oldestSeconds().value());
         openCircuits(backlog.failures().openCircuits());
         out.gauge(
@@ -334,7 +334,7 @@ public final class Metrics {
         out.histogram("larchmq_batch_bytes", "Bytes that one flush makes durable.", latencies.flushBytes(), 1);
         out.histogram(
                 "larchmq_send_seconds",
-                "Commit latency of non-transacted persistent messages, sampled 1 in 64.",
+                "Commit latency of non-transacted persistent or forwarded messages, sampled 1 in 64.",
                 latencies.sendNanos(),
                 1e9);
     }

@@ -71,11 +71,14 @@ public record MqttHealth(MqttOperations.Figures figures, MqttOperations.Orphans 
 
     void addTo(Exposition out) {
         out.gauge("larchmq_mqtt_sessions", "Persistent MQTT sessions, connected or not.", figures.persistentSessions());
-        out.gauge("larchmq_mqtt_sessions_limit", "The setting mqtt.maxSessions.", settings.maxSessions());
+        out.gauge(
+                "larchmq_mqtt_sessions_limit",
+                "The setting mqtt.maxSessions, whose default is lower on a small heap.",
+                settings.maxSessions());
         out.gauge("larchmq_mqtt_retained_messages", "Retained MQTT messages.", figures.retainedMessages());
         out.gauge(
                 "larchmq_mqtt_retained_messages_limit",
-                "The setting mqtt.maxRetained.",
+                "The setting mqtt.maxRetained, whose default is lower on a small heap.",
                 settings.retained().maxMessages());
         out.gauge("larchmq_mqtt_retained_bytes", "Size of the retained MQTT messages.", figures.retainedBytes());
         out.gauge(
