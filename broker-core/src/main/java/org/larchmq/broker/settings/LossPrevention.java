@@ -2,6 +2,7 @@ package org.larchmq.broker.settings;
 
 import static org.larchmq.broker.settings.DestinationSettings.DEDUPLICATION_WINDOW;
 import static org.larchmq.broker.settings.DestinationSettings.EXPIRY_QUEUE;
+import static org.larchmq.broker.settings.DestinationSettings.LAST_VALUE_KEY;
 import static org.larchmq.broker.settings.DestinationSettings.LIMIT_AGE;
 import static org.larchmq.broker.settings.DestinationSettings.LIMIT_BYTES;
 import static org.larchmq.broker.settings.DestinationSettings.LIMIT_MESSAGES;
@@ -32,6 +33,7 @@ public final class LossPrevention {
             LIMIT_BYTES,
             LIMIT_AGE,
             WHEN_FULL,
+            LAST_VALUE_KEY,
             BacklogLimits.BOUND);
 
     private final Map<String, String> former;
@@ -53,6 +55,7 @@ public final class LossPrevention {
         if (shrinks(DEDUPLICATION_WINDOW)) kept.add(DEDUPLICATION_WINDOW);
         if (shrinks(TIME_TO_LIVE)) kept.add(TIME_TO_LIVE);
         if (value(current, EXPIRY_QUEUE).isEmpty()) kept.add(EXPIRY_QUEUE);
+        if (!isTopic && value(current, LAST_VALUE_KEY).isPresent()) kept.add(LAST_VALUE_KEY);
         if (isTopic && shrinks(BacklogLimits.BOUND)) kept.add(BacklogLimits.BOUND);
         boolean dropsOldest = isTopic && value(current, WHEN_FULL) == WhenFull.DROP_OLDEST;
         if (dropsOldest) kept.add(WHEN_FULL);

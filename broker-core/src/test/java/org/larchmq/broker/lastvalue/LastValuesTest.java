@@ -20,6 +20,9 @@ import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.PricesQueue;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Traffic;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
+import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.MessageLayout;
 
@@ -48,6 +51,29 @@ class LastValuesTest extends PricesQueue {
         send(price(start + 1), price(start + 2), price(start + 1), price("7"));
         send(SimulatedClient.with(KEY, 7L, encode(new Draft())));
         assertThat(waiting()).containsExactly(2L, 3L, 5L);
+    }
+
+    @Test
+    void leaderWithANewKeyInItsFileDeletesNothingUntilItsClusterAgrees() {
+        broker.administer(admin -> admin.changes().unset("queue://prices", ""));
+        send(price("a"), price("b"), price("a"));
+        clusterHas(SimulatedBroker.OTHER_CONFIGURATION);
+        settings = settings.with(DestinationSettings.LAST_VALUE_KEY, KEY);
+
+        crash();
+        send(price("b"));
+        broker.advance(10_000);
+        assertThat(waiting()).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(broker.administer(Administrator::figures).missingSettings()).contains("lastValue.key=none");
+
+        clusterHas("");
+        for (int second = 0; second < 10; second++) broker.advance(1_000);
+        assertThat(waiting()).containsExactly(3L, 4L);
+    }
+
+    private void clusterHas(String clusterSettings) {
+        broker.journal().append(new ClusterChanged(7, FeatureLevel.V2, List.of(), List.of(), clusterSettings));
+        set("paused", "false"); // commits the entry
     }
 
     @Test

@@ -37,9 +37,7 @@ final class ExistingData {
 
     /** Returns a destination whose data the setting could delete, together with those that were added before it. */
     Optional<Address> endangeredBy(Setting wanted, List<Setting> added) throws IOException {
-        boolean isLastValueKey = wanted.name().equals(DestinationSettings.LAST_VALUE_KEY.name());
-        if (!isLastValueKey && !LossPrevention.SETTINGS.contains(DestinationSettings.find(wanted.name())))
-            return Optional.empty();
+        if (!LossPrevention.SETTINGS.contains(DestinationSettings.find(wanted.name()))) return Optional.empty();
         DestinationPattern pattern = wanted.destinationPattern();
         for (Address address : holders()) {
             if (!pattern.matches(address.isTopic(), address.name()) || isOverridden(wanted, address)) continue;
@@ -47,12 +45,6 @@ final class ExistingData {
             Map<String, String> before = new HashMap<>(settings.getOrDefault(address, Map.of()));
             for (Setting each : added) {
                 if (DefinitionExport.applies(each, address)) before.put(each.name(), each.value());
-            }
-            if (isLastValueKey) {
-                if (address.isTopic()
-                        || wanted.value().equals("none")
-                        || wanted.value().equals(before.get(wanted.name()))) continue;
-                return Optional.of(address);
             }
             Map<String, String> after = new HashMap<>(before);
             after.put(wanted.name(), wanted.value());
