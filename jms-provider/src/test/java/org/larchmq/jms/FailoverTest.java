@@ -604,6 +604,24 @@ class FailoverTest {
     }
 
     @Test
+    void theSetterForStartupAttemptsAppliesWithoutFailoverLikeTheUrlOption() throws Exception {
+        wire.refuse();
+        var factory = new LarchConnectionFactory("tcp://localhost:" + wire.port() + "?timeout=200ms");
+        factory.setStartupMaxReconnectAttempts(-1);
+        assertThatThrownBy(factory::createConnection).hasMessageContaining("no broker could be reached within 200 ms");
+    }
+
+    @Test
+    void theFirstConnectionWaitsOutItsTimeoutAlthoughTheNextPauseIsLonger() throws Exception {
+        wire.refuse();
+        var factory = new LarchConnectionFactory("failover:(tcp://localhost:" + wire.port()
+                + ")?timeout=1s&initialReconnectDelay=1h&maxReconnectDelay=1h");
+        long start = System.nanoTime();
+        assertThatThrownBy(factory::createConnection).hasMessageContaining("within 1000 ms");
+        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(1_000);
+    }
+
+    @Test
     void theNextBrokerOfTheListIsTakenWhenTheFirstIsNotThere() throws Exception {
         int nobody = wire.port();
         wire.refuse();

@@ -69,7 +69,7 @@ final class ClientFactories {
                 factory.setMaxReconnectAttempts(new LarchConnectionFactory().getMaxReconnectAttempts());
         }
         // getUri() lists only the options that were set, under their canonical names
-        if (!factory.getUri().contains("startupMaxReconnectAttempts="))
+        if (factory.isFailover() && !factory.getUri().contains("startupMaxReconnectAttempts="))
             factory.setStartupMaxReconnectAttempts(STARTUP_ATTEMPTS);
         return factory;
     }

@@ -135,7 +135,8 @@ public class LarchManagedConnectionFactory
         String id = clientIdFor(asked);
         try {
             LarchXAConnectionFactory factory = factory(as, id);
-            if (factory.getStartupMaxReconnectAttempts() < 0) { // a thread of the server must not wait for minutes
+            // a thread of the server must not wait for minutes
+            if (factory.isFailover() && factory.getStartupMaxReconnectAttempts() < 0) {
                 factory.setStartupMaxReconnectAttempts(FURTHER_CONNECT_ATTEMPTS);
             }
             OneTimeRecovery.awaitBroker(factory);

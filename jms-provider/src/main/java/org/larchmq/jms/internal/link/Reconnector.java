@@ -19,6 +19,7 @@ import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.net.WarningThrottle;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.LarchUri;
+import org.larchmq.jms.internal.options.Option;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.jms.spi.BackOff;
 import org.larchmq.message.ErrorCode;
@@ -109,7 +110,8 @@ public final class Reconnector {
     /** Makes the first transport of the connection. With a failover URI, waits for a broker that is not there yet. */
     public Transport first() throws JMSException {
         BackOff pauses = pauses();
-        int maxRetries = uri.failover() ? options.startupMaxReconnectAttempts() : 0;
+        boolean retries = uri.failover() || options.isSet(Option.STARTUP_MAX_RECONNECT_ATTEMPTS);
+        int maxRetries = retries ? options.startupMaxReconnectAttempts() : 0;
         long waitMillis = options.failoverTimeoutMillis() < 0 ? Long.MAX_VALUE : options.failoverTimeoutMillis();
         long start = clock.nanoTime();
         for (int attempt = 0; ; attempt++) {
@@ -123,15 +125,14 @@ public final class Reconnector {
                 }
                 failure = e;
             }
-            long pauseNanos = pauses.nextNanos();
-            long waited = clock.nanoTime() - start + pauseNanos;
-            if (TimeUnit.NANOSECONDS.toMillis(waited) >= waitMillis) {
+            long remainingNanos = TimeUnit.MILLISECONDS.toNanos(waitMillis) - (clock.nanoTime() - start);
+            if (remainingNanos <= 0) {
                 refused.throwIfAny();
                 throw neverCame(failure);
             }
             if (attempt == 0)
                 LOG.warn("LMQ603 {}; createConnection waits for it ({})", failure.getMessage(), bound(maxRetries));
-            sleep(pauseNanos);
+            sleep(Math.min(pauses.nextNanos(), remainingNanos));
         }
     }
 
