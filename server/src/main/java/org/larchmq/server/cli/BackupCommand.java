@@ -214,7 +214,7 @@ final class BackupCommand implements Callable<Integer> {
         int users = new UsersFile(complete.resolve(USERS)).rules().users().size();
         String summary = "The backup in %s has the committed log up to %,d; every entry was checked. It has %s."
                         .formatted(target, endOffset, Words.count(users, "user"))
-                + (isMember ? shardReminder() : "");
+                + (isMember ? shardReminder() : usersReminder(users));
         Map<String, Object> result =
                 Json.of("summary", summary, "directory", complete.toString(), "endOffset", endOffset, "users", users);
         Object warning = isMember ? null : status().getOrDefault("backupWarning", warningBefore);
@@ -223,6 +223,12 @@ final class BackupCommand implements Callable<Integer> {
             spec.commandLine().getErr().println(warning);
         }
         return result;
+    }
+
+    /** Empty if users were found, or the place to look for them was certain. */
+    private String usersReminder(int users) {
+        if (users > 0 || settings.areGiven() || !status().isEmpty()) return "";
+        return " If the broker has users in a security.usersFile, repeat the backup with its --config.";
     }
 
     /** Empty if the cluster is known to have one shard. */

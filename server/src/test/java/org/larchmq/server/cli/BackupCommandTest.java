@@ -109,6 +109,24 @@ class BackupCommandTest {
     }
 
     @Test
+    void backupOfAStoppedBrokerSaysHowToFindItsUsers() throws Exception {
+        String data = "--data=" + directory.resolve("data");
+        String setting = "security.usersFile=" + directory.resolve("elsewhere.yaml");
+        try (var broker = new AdministeredBroker(directory.resolve("data"), setting).start()) {
+            broker.addUser("ann");
+        }
+        Files.delete(directory.resolve("data/broker.properties")); // as the process does when it stops
+
+        assertThat(AdministeredBroker.run("backup", directory.resolve("first").toString(), data)
+                        .out())
+                .contains("0 users", "--config");
+        assertThat(AdministeredBroker.run("backup", directory.resolve("second").toString(), data, "--set", setting)
+                        .out())
+                .contains("1 user")
+                .doesNotContain("--config");
+    }
+
+    @Test
     void anIncompleteCopyIsRefusedUntilItsLossIsAccepted() throws Exception {
         Path backup = directory.resolve("backup");
         try (var broker = new AdministeredBroker(directory.resolve("data"), BUSY).start()) {
