@@ -188,7 +188,7 @@ final class OperationCommand implements Callable<Integer> {
     /** A time without an offset is in the user's time zone, which may differ from the broker's. */
     private void resolveLocalTimes(Map<String, Object> arguments) {
         for (Parameter<?> each : operation.parameters()) {
-            if ("date-time".equals(each.schema().get("format")) && arguments.get(each.name()) instanceof String text) {
+            if (each.takesTime() && arguments.get(each.name()) instanceof String text) {
                 Instants.absolute(text, ZoneId.systemDefault())
                         .ifPresent(instant -> arguments.put(each.name(), instant.toString()));
             }

@@ -147,6 +147,11 @@ public record Parameter<T>(
                 "a time such as 2030-01-31T08:00:00Z, a local date or time such as '2030-01-31 08:00', or a duration such as 10min");
     }
 
+    /** Whether its value can be a point in time. */
+    public boolean takesTime() {
+        return "date-time".equals(schema.get("format")) || equals(ReplayOperations.TO);
+    }
+
     static Parameter<Duration> duration(String name, String description) {
         return new Parameter<>(
                 name,

@@ -23,6 +23,7 @@ import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.jms.extension.LarchExtensions;
 import org.larchmq.jms.extension.Seek;
 import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.LarchProcess;
 import org.larchmq.server.Shop;
 import org.larchmq.server.process.AdminClient;
 
@@ -61,6 +62,17 @@ class ReplayOperationsTest {
 
     private List<Map<String, Object>> retainedOrders() throws IOException {
         return broker.items("message browse", "queue", "orders", "retained", true);
+    }
+
+    @Test
+    void seekReadsALocalTimeInTheZoneOfTheUser(@TempDir Path scratch) throws Exception {
+        shop.send("orders", 1);
+        List<String> zone = List.of("-Duser.timezone=GMT+11:17");
+        try (var seek = LarchProcess.mainWithOptions(
+                scratch, zone, "seek", "orders", "--to=2020-01-31 20:00", "--dry-run", "--data=" + broker.data)) {
+            assertThat(seek.awaitExit()).isNotZero();
+            assertThat(seek.errors()).contains("2020-01-31T08:43:00");
+        }
     }
 
     @Test
