@@ -28,9 +28,12 @@ final class ShardedChanges {
     private ShardedChanges() {}
 
     static Map<String, Object> onEveryHolder(ShardCall shards) {
+        return onEach(shards, shards.holders());
+    }
+
+    private static Map<String, Object> onEach(ShardCall shards, Collection<String> holders) {
         Call call = shards.call();
-        Collection<String> holders = shards.holders();
-        if (holders.size() > 1 && call.operation().effect() == Operation.Effect.DESTROYS) {
+        if (shards.holders().size() > 1 && call.operation().effect() == Operation.Effect.DESTROYS) {
             if (shards.takesDestination()) requireNotMoving(call, shards.destination());
             ShardAnswers dryRun = shards.ask(holders, shard -> Map.of(Parameter.DRY_RUN.name(), true))
                     .requireAll();
@@ -98,7 +101,7 @@ final class ShardedChanges {
             throw AdminError.NOT_FOUND.because(
                     e.problem().message(), "create it first with 'larchmq destination create'");
         }
-        return onEveryHolder(shards);
+        return sources.isEmpty() ? onEveryHolder(shards) : onEach(shards, sources);
     }
 
     static Map<String, Object> combine(ShardAnswers answers) {

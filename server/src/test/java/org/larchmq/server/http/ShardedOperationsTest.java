@@ -180,6 +180,17 @@ class ShardedOperationsTest {
     }
 
     @Test
+    void moveAsksOnlyTheShardsThatHaveItsSource() throws IOException {
+        run("destination create billing.failed");
+        run("destination create billing.fixed");
+        run("send billing.failed poison");
+        run("message deadletter billing.failed --selector TRUE --yes");
+
+        run("message move DLQ billing.fixed --yes");
+        assertThat(b.unsettled("billing.fixed")).isEqualTo(1);
+    }
+
+    @Test
     void placesAndJobsLeadBackToTheirShard() throws IOException {
         fill("keyed.jobs");
         List<Map<String, Object>> messages = allPages("message/browse", 5, "queue", "keyed.jobs");
