@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.larchmq.protocol.amqp.RawClient.encode;
 import static org.larchmq.protocol.amqp.RawClient.sender;
 
+import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Properties;
@@ -71,6 +76,33 @@ class DeletedDestinationTest extends FrameClient {
         send("second");
 
         assertThat(leftAfterClose()).containsExactly("first", "second");
+    }
+
+    @Test
+    void queueIsInUseUntilItsLastProducerHasClosed() throws Exception {
+        String used = name + ".used";
+        String unused = name + ".unused";
+        ShardedCluster.get(administrator()
+                .submit(admin -> admin.changes().set("queue://" + name + ".>", "deleteUnusedAfter", "1s")));
+        try (Connection connection = new JmsConnectionFactory("amqp://127.0.0.1:" + port()).createConnection()) {
+            Session session = connection.createSession();
+            MessageProducer remaining = session.createProducer(session.createQueue(used));
+            session.createProducer(session.createQueue(used)).close();
+            session.createProducer(session.createQueue(unused)).close();
+
+            ShardedCluster.await("the unused queue is deleted", () -> !exists(unused));
+            assertThat(exists(used)).isTrue();
+
+            remaining.close();
+            ShardedCluster.await("the other queue is deleted", () -> !exists(used));
+        }
+    }
+
+    private static boolean exists(String queue) {
+        return administrator()
+                .submit(admin -> CompletableFuture.completedFuture(admin.listings().destination(false, queue)))
+                .handle((found, missing) -> found != null)
+                .join();
     }
 
     @Test

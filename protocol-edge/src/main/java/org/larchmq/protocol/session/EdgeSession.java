@@ -176,9 +176,10 @@ public final class EdgeSession {
         return destinations.find(address) != null;
     }
 
-    /** Closes a destination's handle, which would block its deletion. A later send opens it again. */
+    /** Closes a destination's handle, which would block its deletion, unless a producer is open on it. A later send opens it again. */
     public void release(Address address) {
-        if (!address.equals(keptOpen)) destinations.release(address);
+        if (!address.equals(keptOpen) && producers.stream().noneMatch(producer -> producer.isOpenOn(address)))
+            destinations.release(address);
     }
 
     public void delete(Address address, Consumer<Answer> done) {

@@ -293,6 +293,10 @@ public final class ProducerCredit {
         return allowances.computeIfAbsent(to, Allowance::new);
     }
 
+    boolean isOpenOn(Address address) {
+        return !isClosed && target != null && target.to.equals(address);
+    }
+
     /** Stops asking for credit, except for the sake of withheld confirmations. */
     public void close() {
         isClosed = true;
