@@ -63,6 +63,10 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
         }
         boolean durable = isTopic && isDurable(remote);
         boolean shared = isTopic && Capabilities.has(capabilities, Capabilities.SHARED);
+        if (shared && noLocal)
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED,
+                    "a shared subscription cannot be no-local; remove that filter, or the capability 'shared'");
         String name = durable || shared ? subscriptionName(linkName) : "";
         var terms = new ConsumerRequest.Terms(
                 name, durable, shared, noLocal, shared && Capabilities.has(capabilities, Capabilities.GLOBAL));

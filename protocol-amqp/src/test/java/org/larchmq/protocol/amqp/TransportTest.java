@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.UnknownDescribedType;
 import org.apache.qpid.protonj2.types.UnsignedInteger;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
@@ -221,6 +222,15 @@ class TransportTest extends FrameClient {
                         .setAddress("topic://" + name)
                         .setDurable(TerminusDurability.CONFIGURATION)
                         .setCapabilities(capabilities));
+    }
+
+    @Test
+    void aSharedSubscriptionRefusesNoLocal() throws Exception {
+        Attach attach = subscriber(0, Capabilities.SHARED, Capabilities.GLOBAL);
+        var noLocal = new UnknownDescribedType(Symbol.valueOf("apache.org:no-local-filter:list"), "");
+        attach.getSource().setFilter(Map.of(Symbol.valueOf("no-local"), noLocal));
+        client.send(attach);
+        assertThat(linkError()).isEqualTo("amqp:not-implemented");
     }
 
     @Test
