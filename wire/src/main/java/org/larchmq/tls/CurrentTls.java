@@ -214,12 +214,24 @@ public final class CurrentTls {
     private static Identity identityIn(KeyStore store, String password) throws GeneralSecurityException {
         for (String alias : Collections.list(store.aliases())) {
             if (!store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) continue;
-            PrivateKey key = (PrivateKey) store.getKey(alias, password.toCharArray());
+            PrivateKey key = privateKey(store, alias, password);
             var chain = Arrays.copyOf(
                     store.getCertificateChain(alias), store.getCertificateChain(alias).length, X509Certificate[].class);
             return new Identity(key, chain);
         }
         throw new GeneralSecurityException("is a store without a private key");
+    }
+
+    private static PrivateKey privateKey(KeyStore store, String alias, String password)
+            throws GeneralSecurityException {
+        try {
+            return (PrivateKey) store.getKey(alias, password.toCharArray());
+        } catch (UnrecoverableKeyException e) {
+            throw new GeneralSecurityException(
+                    "has a key whose password differs from the store's. Remedy: make them equal with 'keytool"
+                            + " -keypasswd', or use a PEM file",
+                    e);
+        }
     }
 
     private static KeyStore store(byte[] file, String password, String passwordSetting)

@@ -83,6 +83,14 @@ class CurrentTlsTest {
         refuses(
                 new TlsFiles(store, null, Password.of("no"), null, Password.NONE),
                 store + " cannot be used, it is a key store whose password is missing or wrong");
+
+        made.setKeyEntry("x", key, "other".toCharArray(), new java.security.cert.Certificate[] {certificate});
+        try (var out = Files.newOutputStream(store)) {
+            made.store(out, "pw".toCharArray());
+        }
+        refuses(
+                new TlsFiles(store, null, password, null, Password.NONE),
+                "it has a key whose password differs from the store's. Remedy:");
     }
 
     @Test
