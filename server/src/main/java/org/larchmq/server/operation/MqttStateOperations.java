@@ -168,7 +168,7 @@ public final class MqttStateOperations {
             if (!page.isEmpty()) after = page.get(page.size() - 1).clientId();
         } while (page.size() == PURGED_AT_ONCE);
         String what = Words.count(count, "MQTT session") + " of user '" + call.get(OWNER)
-                + "' with any queued messages; that publishes any wills";
+                + "' with any queued messages; that publishes any wills that the user may still send";
         return call.outcome("delete", "Deleted", what, 0);
     }
 
