@@ -40,6 +40,12 @@ final class ArchiveDirectory {
     /** The newest expired file with a point. A restore to the oldest kept time begins at that point. */
     private @Nullable FileIndex oldestKept;
 
+    /**
+     * The two newest expired files with a common point, the older first. They stay, because no new common point is taken during an
+     * outage, and the failed shard may lack the last one.
+     */
+    private final List<FileIndex> lastShared = new ArrayList<>();
+
     /** @param reachedSequence the last number that was written here, or 0. If that file is gone, a new archive begins after it. */
     ArchiveDirectory(Disk disk, ArchiveSettings settings, long nowMillis, long reachedSequence, Runnable onCorruption) {
         this.onCorruption = onCorruption;
@@ -215,7 +221,11 @@ final class ArchiveDirectory {
     }
 
     private static boolean needsPredecessor(FileIndex index, ChainState end) {
-        return index.before().chainId() == end.chainId() && index.before().endOffset() > end.startOffset();
+        return needsPredecessor(index, end.chainId(), end.startOffset());
+    }
+
+    private static boolean needsPredecessor(FileIndex index, long chainId, long startOffset) {
+        return index.before().chainId() == chainId && index.before().endOffset() > startOffset;
     }
 
     /** Deletes the oldest files as far as no point from a {@link FileIndex#followedMillis} on needs them. */
@@ -224,10 +234,18 @@ final class ArchiveDirectory {
             Optional<FileIndex> index = readable(name);
             if (index.isPresent() && index.get().followedMillis() > expiredMillis) break;
             if (index.isPresent() && !index.get().points().isEmpty()) oldestKept = index.get();
+            if (index.isPresent() && !index.get().sharedPoints().isEmpty()) lastShared.add(index.get());
+            if (lastShared.size() > 2) lastShared.remove(0);
             expiredThrough = name.last();
         }
         if (oldestKept == null) return;
-        List<FileName> unneeded = List.copyOf(files.headSet(firstNeeded(oldestKept), false));
+        List<FileName> unneeded = new ArrayList<>(
+                files.headSet(firstNeeded(oldestKept, oldestKept.after().startOffset()), false));
+        if (!lastShared.isEmpty()) {
+            FileIndex shared = lastShared.get(0);
+            long startOffset = shared.sharedPoints().get(0).point().startOffset();
+            unneeded.retainAll(files.headSet(firstNeeded(shared, startOffset), false));
+        }
         if (unneeded.isEmpty()) return;
         for (FileName name : unneeded) {
             delete(name);
@@ -237,11 +255,11 @@ final class ArchiveDirectory {
         deleteUsersBefore(files.first().first());
     }
 
-    private FileName firstNeeded(FileIndex kept) {
+    private FileName firstNeeded(FileIndex kept, long startOffset) {
         FileName first = files.first();
         for (FileName name : files.headSet(kept.name(), true)) {
             Optional<FileIndex> index = readable(name);
-            if (index.isPresent() && needsPredecessor(index.get(), kept.after())) break;
+            if (index.isPresent() && needsPredecessor(index.get(), kept.after().chainId(), startOffset)) break;
             if (index.isPresent()) first = name;
         }
         return first;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.io.IOException;
 import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -183,5 +184,24 @@ class ArchiverTest {
                         ArchiveContents.read(archive, 0).commonPoints().get(point), ReadPace.NONE))
                 .hasSize(41)
                 .endsWith(40);
+    }
+
+    /** Another shard may have failed before it recorded the last one. */
+    @Test
+    void theLastTwoCommonPointsOutliveTheKeptTime() throws IOException {
+        archiver.pass();
+        List<CommonPoint> points = new ArrayList<>();
+        for (int id = 0; id < 4; id++) {
+            CommonPoint point = new CommonPoint(id, source.now(), List.of("main", "b"));
+            archiver.prepareCommonPoint().orElseThrow().accept(point, source.log.endOffset());
+            points.add(point);
+            source.follow(archiver, 20);
+        }
+        source.follow(source.archiver(archive, 10_000), 60);
+
+        var kept = ArchiveContents.read(archive, 0).commonPoints();
+        assertThat(kept).containsOnlyKeys(points.subList(2, 4));
+        for (RestorePlan plan : kept.values())
+            assertThat(source.restore(plan, ReadPace.NONE)).isNotEmpty();
     }
 }
