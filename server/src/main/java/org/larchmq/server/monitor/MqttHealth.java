@@ -38,7 +38,8 @@ public record MqttHealth(MqttOperations.Figures figures, MqttOperations.Orphans 
                 false,
                 "Found " + Words.count(orphans.count(), "MQTT subscription") + " without a session",
                 "Import the missing sessions with the export of the shard 'main'; if its messages are imported already, take only"
-                        + " the lines with \"define\":\"mqtt\". If a client has a new session, first let it receive its messages,"
+                        + " the lines with \"define\":\"mqtt\". A session that has expired is then deleted with its backlog, so"
+                        + " export that first. If a client has a new session, first let it receive its messages,"
                         + " stop it, and run 'larchmq mqtt session delete CLIENT_ID', which deletes the new session's filters"
                         + " and remaining messages. Without such an export, export the messages that you need,"
                         + " run the following, and check again: " + String.join("; ", orphans.deleteCommands()));
