@@ -204,11 +204,12 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'up{job="larchmq-bridge",instance="never"}', values: 0x20}
-      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="a",route="fine",state="running"}', values: 1x20}
-      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",route="fine",state="running"}', values: 0x20}
-      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="a",route="gone",state="running"}', values: 1x4 stale}
-      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",route="standby",state="running"}', values: 0x20}
-      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",route="standby",state="standby"}', values: 1x20}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="a",name="eu",route="fine",state="running"}', values: 1x20}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",name="eu",route="fine",state="running"}', values: 0x20}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="a",name="eu",route="gone",state="running"}', values: 1x4 stale}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",name="eu",route="standby",state="running"}', values: 0x20}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",name="eu",route="standby",state="standby"}', values: 1x20}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="c",name="us",route="gone",state="running"}', values: 1x20}
     promql_expr_test:
       - expr: count by (alertname, route) (ALERTS{alertstate="firing",alertname=~"LarchMQBridge.+"})
         eval_time: 20m

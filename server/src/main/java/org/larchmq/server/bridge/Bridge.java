@@ -54,6 +54,10 @@ public final class Bridge implements AutoCloseable {
         threads.forEach(Thread::start);
     }
 
+    String name() {
+        return options.name();
+    }
+
     public List<RouteStatus> status() {
         return runners.stream().map(RouteRunner::status).toList();
     }

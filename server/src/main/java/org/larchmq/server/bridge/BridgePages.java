@@ -21,7 +21,7 @@ public final class BridgePages {
         return Map.of(
                 "/health/live", () -> new ProbeServer.Page(true, "live\n"),
                 "/health/ready", () -> readiness(bridge.status()),
-                "/metrics", () -> metrics(bridge.status()));
+                "/metrics", () -> metrics(bridge.name(), bridge.status()));
     }
 
     private static ProbeServer.Page readiness(List<RouteStatus> routes) {
@@ -32,7 +32,7 @@ public final class BridgePages {
                         .collect(Collectors.joining()));
     }
 
-    private static ProbeServer.Page metrics(List<RouteStatus> routes) throws IOException {
+    private static ProbeServer.Page metrics(String name, List<RouteStatus> routes) throws IOException {
         Exposition out = new Exposition(Optional.empty());
         for (RouteStatus status : routes) {
             String route = status.route().toString();
@@ -65,6 +65,8 @@ public final class BridgePages {
                         "larchmq_bridge_state",
                         "1 for the route's current state.",
                         state == status.state() ? 1 : 0,
+                        "name",
+                        name,
                         "route",
                         route,
                         "state",

@@ -594,6 +594,7 @@ class BridgeTest {
                     .send(request, HttpResponse.BodyHandlers.ofString())
                     .body();
             assertThat(metrics).contains("larchmq_bridge_moved_total{route=\"in queue://" + name + "\"} 3");
+            assertThat(metrics).contains("larchmq_bridge_state{name=\"test\",route=");
             assertThat(Files.readString(Path.of("../docs/reference/bridge.md")))
                     .contains(Pattern.compile("larchmq_\\w+")
                             .matcher(metrics)
