@@ -43,6 +43,12 @@ final class LimitWarnings {
         disk = now;
         String figures = mebibytes(usableBytes) + " of the data directory's disk are free, " + mebibytes(reservedBytes)
                 + " are reserved (store.reserved)";
+        if (now == DiskState.REFUSING && usableBytes >= reservedBytes) {
+            warn.accept("Messages are refused although " + figures + ". The log cannot be extended, or the disks of"
+                    + " other replicas are full. Check those disks, the limit of open files (ulimit -n), free inodes"
+                    + " and disk quotas: sending resumes automatically");
+            return;
+        }
         warn.accept(
                 switch (now) {
                     case REFUSING ->

@@ -31,6 +31,12 @@ class LimitWarningsTest {
     }
 
     @Test
+    void aRefusalWithFreeSpaceNamesItsOtherCauses() {
+        warnings.lookAtDisk(4, false, 500 * MIB, 100 * MIB);
+        assertThat(lines).singleElement().asString().contains("500 MiB", "ulimit -n", "other replicas");
+    }
+
+    @Test
     void usedUpMemoryIsSaidOnceAndAgainWhenThereIsSome() {
         warnings.lookAtMemory(94 * MIB, 100 * MIB);
         assertThat(lines).isEmpty();
