@@ -165,7 +165,8 @@ final class Dial {
             return JmsErrors.failed(
                     code,
                     "no connection to " + peer + ": this is not a LarchMQ broker: " + failure.getMessage()
-                            + ". Connect to the broker's LarchMQ port, usually " + Protocol.DEFAULT_PORT,
+                            + ". Connect to the broker's LarchMQ port, usually "
+                            + (encryption == null ? Protocol.DEFAULT_PORT : Protocol.DEFAULT_TLS_PORT),
                     failure);
         }
         if (failure instanceof Encryption.Refused) {
