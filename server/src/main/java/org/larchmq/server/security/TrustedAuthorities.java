@@ -32,7 +32,10 @@ final class TrustedAuthorities {
 
     private final Map<X500Principal, Set<TrustAnchor>> anchorsBySubject = new HashMap<>();
 
+    private final List<X509Certificate> trusted;
+
     TrustedAuthorities(List<X509Certificate> trusted) {
+        this.trusted = List.copyOf(trusted);
         List<X509Certificate> authorities =
                 trusted.stream().filter(TrustedAuthorities::isAuthority).toList();
         for (X509Certificate authority : authorities) {
@@ -84,6 +87,15 @@ final class TrustedAuthorities {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Whether the first certificate of a chain has a trusted CA above it, or is trusted itself. */
+    boolean vouchesFor(List<X509Certificate> chain) {
+        X509Certificate own = chain.get(0);
+        return !above(chain).isEmpty()
+                || trusted.stream()
+                        .anyMatch(each -> each.getPublicKey().equals(own.getPublicKey())
+                                && each.getSubjectX500Principal().equals(own.getSubjectX500Principal()));
     }
 
     /** Returns the names of the trusted CAs above the first certificate of a chain. The others may be in any order. */

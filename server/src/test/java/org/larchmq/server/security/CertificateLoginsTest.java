@@ -1,0 +1,67 @@
+package org.larchmq.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Identity;
+import org.larchmq.broker.access.Role;
+import org.larchmq.broker.access.User;
+import org.larchmq.server.config.Configuration;
+
+/** A handshake can be older or newer than the trust file that the logins have read. */
+class CertificateLoginsTest {
+    private static final TestCertificate DEVICES = TestCertificate.root("CN=Devices");
+    private static final TestCertificate OFFICE = TestCertificate.root("CN=Office");
+    private static final AccessRules RULES = AccessRules.of(
+            List.of(new User("root", "a verifier", Set.of("admin"), Map.of()), User.named("backend")),
+            List.of(new Role("device", List.of(), Set.of("ca:cn=devices"))));
+
+    @TempDir
+    private Path directory;
+
+    private CertificateLogins loginsTrusting(String pem) throws Exception {
+        List<Configuration.Given> given = Stream.of(
+                        "tls.certificate=" + OFFICE.issue("localhost").write(directory.resolve("broker.pem")),
+                        "tls.trust=" + Files.writeString(directory.resolve("trust.pem"), pem),
+                        "tls.clientCertificates=asked",
+                        "tls.userFromSubject=CN=${user}")
+                .map(Configuration.Given::parse)
+                .toList();
+        return new CertificateLogins(
+                Configuration.load(Optional.empty(), Map.of(), given).security(directory));
+    }
+
+    @Test
+    void certificateOfARemovedCaIsNobody() throws Exception {
+        CertificateLogins logins = loginsTrusting(DEVICES.certificatePem() + OFFICE.certificatePem());
+        assertThat(logins.identityOf(DEVICES.issue("root").chain(), RULES).map(Identity::source))
+                .contains(Identity.Source.CA);
+
+        Files.writeString(directory.resolve("trust.pem"), OFFICE.certificatePem());
+        logins.reload();
+
+        for (String user : List.of("root", "backend")) {
+            assertThat(logins.identityOf(DEVICES.issue(user).chain(), RULES)).isEmpty();
+            assertThat(logins.identityOf(OFFICE.issue(user).chain(), RULES)).contains(Identity.local(user));
+        }
+    }
+
+    @Test
+    void certificateThatIsItselfTrustedLogsIn() throws Exception {
+        TestCertificate pinned = OFFICE.issue("root");
+        CertificateLogins logins = loginsTrusting(pinned.certificatePem());
+
+        assertThat(logins.identityOf(pinned.chain(), RULES)).contains(Identity.local("root"));
+        assertThat(logins.identityOf(List.of(OFFICE.issue("backend").certificate(), pinned.certificate()), RULES))
+                .isEmpty();
+    }
+}
