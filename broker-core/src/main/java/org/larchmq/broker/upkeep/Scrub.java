@@ -76,7 +76,7 @@ public final class Scrub implements Runnable {
         ReadPace counted = counting(readPace);
         stage = "running";
         try {
-            store.log().missingOldest().ifPresent(gap -> loop.execute(() -> reportMissing(gap)));
+            if (mender == null) checkOldestSegments();
             LogScrub log = store.log().scrub();
             long logBytes = log.run(counted, fault -> loop.execute(() -> report(fault)));
             if (givenUp != null && !log.holes().isEmpty()) loop.execute(() -> givenUp.accept(log.holes()));
@@ -87,6 +87,11 @@ public final class Scrub implements Runnable {
         } catch (StoreException e) {
             failed(e);
         }
+    }
+
+    /** Reads nothing, so a replica does it at every start, even if the scrub is off. */
+    public void checkOldestSegments() {
+        store.log().missingOldest().ifPresent(gap -> loop.execute(() -> reportMissing(gap)));
     }
 
     private ReadPace counting(ReadPace readPace) {

@@ -33,6 +33,7 @@ final class DamageWatch {
             hasFailedRead = true;
             life.quorum().damaged(offset, offset + 1, life.now());
         });
+        scrub.checkOldestSegments();
         if (scrub.isOn()) inBackground(scrub);
     }
 

@@ -49,10 +49,12 @@ class MissingOldestSegmentTest {
         });
     }
 
-    @Test
-    void withoutTheHeaderCopyTheScrubNamesTheRemedy() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withoutTheHeaderCopyTheStartNamesTheRemedy(boolean isScrubbed) {
         BrokerStory story = new BrokerStory();
         SimulatedMember damaged = stopWithout(story, 1);
+        if (!isScrubbed) damaged.scrubsFromNanos = story.cluster.time.after(10 * PATIENCE_MILLIS);
         removeHeaderCopy(damaged);
         try (SaidInLog log = new SaidInLog()) {
             damaged.start();
