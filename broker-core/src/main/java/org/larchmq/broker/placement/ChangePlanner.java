@@ -72,6 +72,7 @@ final class ChangePlanner {
     }
 
     List<PlacementRule> unset(String pattern) {
+        if (movesMessages && routes.rule(pattern).filter(ChangePlanner::hasLeftMessages).isPresent()) return List.of();
         if (isBeingRemoved(require(pattern))) return List.of();
         PlacementRule above = routes.ruleAbove(pattern);
         requireStable(above);
@@ -222,6 +223,11 @@ final class ChangePlanner {
                     "there is no shard '" + shard + "'; the shards are " + String.join(", ", routes.shardNames()));
         if (!routes.isSharded())
             throw refusal("there is only one shard; add another with 'larchmq start --shard NAME --bootstrap'");
+    }
+
+    /** A removed rule stays in the routes while its former owners may have messages, which a repeated move can fetch. */
+    private static boolean hasLeftMessages(PlacementRule rule) {
+        return rule.phase() == Phase.UNSET && !rule.former().shards().isEmpty();
     }
 
     private static boolean isBeingRemoved(PlacementRule rule) {

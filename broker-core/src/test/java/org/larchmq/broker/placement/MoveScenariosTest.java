@@ -313,6 +313,22 @@ class MoveScenariosTest extends ShardScenario {
         assertThat(state("main").schedule().size()).isEqualTo(3);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void moveOfAnUnsetRuleCanBeRepeatedAfterTheSwitch(boolean isStopped) {
+        place("m.>", "c");
+        fill(QUEUE, "m.q", 600, new Draft().dueAfter(3_600_000));
+        admin(admin -> admin.unset("m.>", false, OptionalInt.of(1), false));
+        shards.advance(5_000);
+        assertThat(state("c").schedule().size()).isGreaterThan(500);
+        if (isStopped) admin(admin -> admin.stopMove(false));
+
+        admin(admin -> admin.unset("m.>", false, OptionalInt.of(0), false));
+
+        finishAndRemove();
+        assertThat(state("main").schedule().size()).isEqualTo(600);
+    }
+
     @Test
     void rateLimitsTheMoveAndAStoppedOneStrandsNothing() {
         place("m.>", "c");
