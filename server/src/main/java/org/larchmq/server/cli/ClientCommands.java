@@ -9,6 +9,7 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
+import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.Message;
 import jakarta.jms.TextMessage;
@@ -210,6 +211,10 @@ final class ClientCommands {
                         "cannot read line " + (sent + 1) + " of standard input: " + e.getMessage()
                                 + ". Remedy: split it, or " + InputLimits.RAISE_HEAP,
                         e);
+            } catch (JMSRuntimeException e) {
+                if (!String.valueOf(e.getErrorCode()).endsWith("-OUTCOME_UNKNOWN")) throw e;
+                throw new CommandException(
+                        ExitCodes.UNFINISHED, "message " + (sent + 1) + " is not confirmed: " + e.getMessage(), e);
             } finally {
                 spec.commandLine().getOut().println("Sent " + Words.count(sent, "message"));
             }

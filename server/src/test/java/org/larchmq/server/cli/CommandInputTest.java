@@ -2,8 +2,15 @@ package org.larchmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.server.AdministeredBroker;
@@ -54,6 +61,40 @@ class CommandInputTest {
                     .isZero();
             assertThat(broker.larchmq("receive", "orders", "--timeout", "1m").out())
                     .contains("hello");
+        }
+    }
+
+    @Test
+    void sendWithoutAnAnswerExitsAsUnfinished() throws Exception {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (var broker = new AdministeredBroker(data).start();
+                var relay = new ServerSocket(0, 1, loopback)) {
+            String url = "--url=tcp://127.0.0.1:" + relay.getLocalPort();
+            var send = CompletableFuture.supplyAsync(
+                    () -> AdministeredBroker.run("send", "orders", "first", "unanswered", url),
+                    task -> new Thread(task).start());
+            relay.setSoTimeout(60_000);
+            try (Socket client = relay.accept();
+                    Socket server = new Socket(loopback, broker.port())) {
+                new Thread(() -> copyUntil("no such text", server, client)).start();
+                copyUntil("unanswered", client, server);
+            }
+
+            var result = send.get(1, TimeUnit.MINUTES);
+            assertThat(result.exitCode()).as(result.toString()).isEqualTo(ExitCodes.UNFINISHED);
+            assertThat(result.err()).contains("message 2 is not confirmed");
+        }
+    }
+
+    private static void copyUntil(String text, Socket from, Socket to) {
+        byte[] buffer = new byte[8192];
+        try {
+            for (int read; (read = from.getInputStream().read(buffer)) > 0; ) {
+                if (new String(buffer, 0, read, StandardCharsets.ISO_8859_1).contains(text)) return;
+                to.getOutputStream().write(buffer, 0, read);
+            }
+        } catch (IOException ignored) {
+            // the test has closed the sockets
         }
     }
 
