@@ -65,7 +65,8 @@ final class StoppedStore implements AutoCloseable {
             if (e.error() != StoreError.ALREADY_LOCKED) throw e;
             throw new CommandException(
                     ExitCodes.FAILED,
-                    "a broker is running on %s. Remedy: larchmq stop --data %s".formatted(directory, directory),
+                    "a broker is running on %s, or another command is using it. Remedy: larchmq stop --data %s"
+                            .formatted(directory, directory) + ", or wait for that command",
                     e);
         }
     }
