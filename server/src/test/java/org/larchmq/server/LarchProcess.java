@@ -53,7 +53,8 @@ public final class LarchProcess implements AutoCloseable {
     }
 
     /** Like {@link #main}, with further JVM options. */
-    public static LarchProcess mainWithOptions(Path scratch, List<String> options, String... arguments) throws IOException {
+    public static LarchProcess mainWithOptions(Path scratch, List<String> options, String... arguments)
+            throws IOException {
         return start(scratch, new ProcessBuilder(command(options, CLASS_PATH, arguments)));
     }
 

@@ -72,7 +72,8 @@ final class ChangePlanner {
     }
 
     List<PlacementRule> unset(String pattern) {
-        if (movesMessages && routes.rule(pattern).filter(ChangePlanner::hasLeftMessages).isPresent()) return List.of();
+        if (movesMessages
+                && routes.rule(pattern).filter(ChangePlanner::hasLeftMessages).isPresent()) return List.of();
         if (isBeingRemoved(require(pattern))) return List.of();
         PlacementRule above = routes.ruleAbove(pattern);
         requireStable(above);

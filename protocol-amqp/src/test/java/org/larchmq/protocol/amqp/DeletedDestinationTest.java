@@ -100,7 +100,8 @@ class DeletedDestinationTest extends FrameClient {
 
     private static boolean exists(String queue) {
         return administrator()
-                .submit(admin -> CompletableFuture.completedFuture(admin.listings().destination(false, queue)))
+                .submit(admin ->
+                        CompletableFuture.completedFuture(admin.listings().destination(false, queue)))
                 .handle((found, missing) -> found != null)
                 .join();
     }

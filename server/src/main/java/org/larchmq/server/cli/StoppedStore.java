@@ -66,7 +66,8 @@ final class StoppedStore implements AutoCloseable {
             throw new CommandException(
                     ExitCodes.FAILED,
                     "a broker is running on %s, or another command is using it. Remedy: larchmq stop --data %s"
-                            .formatted(directory, directory) + ", or wait for that command",
+                                    .formatted(directory, directory)
+                            + ", or wait for that command",
                     e);
         }
     }

@@ -61,7 +61,8 @@ public final class CertificateLogins {
     Optional<Identity> identityOf(List<X509Certificate> chain, AccessRules rules) {
         if (pattern == null || chain.isEmpty()) return Optional.empty();
         return pattern.userOf(chain.get(0).getSubjectX500Principal()).flatMap(name -> {
-            // the handshake may have used another version of the trust file, and an unknown CA must not pass for an unbound one
+            // the handshake may have used another version of the trust file, and an unknown CA must not pass for an
+            // unbound one
             Optional<User> local = rules.findUser(name).filter(user -> trust == null || authorities.vouchesFor(chain));
             if (local.isPresent() && local.get().verifier().isEmpty()) return Optional.of(Identity.local(name));
             return external(name, chain, rules).or(() -> local.map(user -> Identity.local(name)));
