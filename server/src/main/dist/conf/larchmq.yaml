@@ -188,8 +188,8 @@ tls:
   ## 10 s. none: TLS is off.
   # certificate: none
 
-  ## Private key file: PKCS#8, PKCS#1 or SEC 1, in PEM or DER, optionally encrypted (not with
-  ## scrypt). Ignored if tls.certificate is a key store. auto: read from the certificate file.
+  ## Private key file: PKCS#8, PKCS#1 or SEC 1, in PEM or DER, optionally encrypted (AES-CBC or 3DES,
+  ## no scrypt). Ignored if tls.certificate is a key store. auto: read from the certificate file.
   # key: auto
 
   ## File with the password of an encrypted key, or the one password of a key store and its key.
@@ -290,7 +290,8 @@ limits:
   ## Maximum open consumers and browsers per connection.
   # maxConsumersPerConnection: 10000
 
-  ## Maximum unacknowledged messages per consumer; delivery to it pauses at the limit.
+  ## Maximum unacknowledged messages per consumer; delivery to it pauses at the limit. Not for
+  ## RocketMQ consumers that pull a topic by offset.
   # maxUnsettledPerConsumer: 100000
 
   ## Maximum number of wildcard arrangements in subscriptions, up to 4096; a.*.b and c.*.d have the

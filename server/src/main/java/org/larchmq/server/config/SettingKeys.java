@@ -132,8 +132,8 @@ public final class SettingKeys {
             "tls.key",
             TEXT,
             "read from the certificate file",
-            "Private key file: PKCS#8, PKCS#1 or SEC 1, in PEM or DER, optionally encrypted (not with scrypt)."
-                    + " Ignored if tls.certificate is a key store.");
+            "Private key file: PKCS#8, PKCS#1 or SEC 1, in PEM or DER, optionally encrypted (AES-CBC or 3DES,"
+                    + " no scrypt). Ignored if tls.certificate is a key store.");
     static final SettingKey TLS_KEY_PASSWORD = optional(
             "tls.keyPasswordFile",
             TEXT,
@@ -274,7 +274,8 @@ public final class SettingKeys {
             "limits.maxUnsettledPerConsumer",
             WHOLE_NUMBER,
             Limits.DEFAULT.maxUnsettledPerConsumer(),
-            "Maximum unacknowledged messages per consumer; delivery to it pauses at the limit.");
+            "Maximum unacknowledged messages per consumer; delivery to it pauses at the limit."
+                    + " Not for RocketMQ consumers that pull a topic by offset.");
     static final SettingKey MAX_ARRANGEMENTS = key(
             "limits.maxWildcardArrangements",
             WHOLE_NUMBER,
