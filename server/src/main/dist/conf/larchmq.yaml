@@ -321,9 +321,9 @@ expiry:
   # queue: none
 
 schedule:
-  ## Maximum number of scheduled (delayed) messages per shard. An extra 10% is reserved for permanent
-  ## destinations that use less than 0.1% of the limit. The default is at most one per 256 bytes of
-  ## heap.
+  ## Maximum number of scheduled (delayed) messages per shard. An extra 10% is reserved for
+  ## permanent destinations that use less than 0.1% of the limit. A transaction can exceed both. The
+  ## default is at most one per 256 bytes of heap.
   # max: 10000000
 
 transactional:
@@ -344,7 +344,8 @@ transactional:
   # undecided: deadLetter
 
   ## Maximum number of pending transactional messages per shard. An extra 10% is reserved for
-  ## destinations that use less than 0.1% of the limit. The default is at most one per 2 KiB of heap.
+  ## destinations that use less than 0.1% of the limit. A send of several messages can exceed both.
+  ## The default is at most one per 2 KiB of heap.
   # max: 1000000
 
 cluster:
@@ -399,7 +400,8 @@ cluster:
   # keepForReplicas: 8
 
   ## Average limit in bytes per second, on top of new writes, for a replica that is far behind.
-  ## Unlimited with 0, or while commits wait for that replica.
+  ## Unlimited with 0, or while commits wait for that replica. A standby site can exceed a limit
+  ## below 40MiB.
   # catchUpRate: 128MiB
 
   ## The rack, availability zone or data centre of this broker. If all voters have one, the cluster

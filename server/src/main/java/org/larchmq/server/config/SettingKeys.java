@@ -294,7 +294,8 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             Schedule.DEFAULT.max(),
             "Maximum number of scheduled (delayed) messages per shard. An extra 10% is reserved for"
-                    + " permanent destinations that use less than 0.1% of the limit.");
+                    + " permanent destinations that use less than 0.1% of the limit."
+                    + " A transaction can exceed both.");
 
     static final SettingKey CHECK_AFTER = key(
             "transactional.checkAfter",
@@ -325,7 +326,8 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             HalfSettings.DEFAULT.max(),
             "Maximum number of pending transactional messages per shard. An extra 10% is reserved for"
-                    + " destinations that use less than 0.1% of the limit.");
+                    + " destinations that use less than 0.1% of the limit."
+                    + " A send of several messages can exceed both.");
 
     static final SettingKey CLUSTER_NAME = optional(
             "cluster.name",
@@ -397,7 +399,8 @@ public final class SettingKeys {
             SIZE,
             ClusterSettings.DEFAULT_CATCH_UP_RATE_BYTES,
             "Average limit in bytes per second, on top of new writes, for a replica that is far behind."
-                    + " Unlimited with 0, or while commits wait for that replica.");
+                    + " Unlimited with 0, or while commits wait for that replica."
+                    + " A standby site can exceed a limit below 40MiB.");
 
     static final SettingKey ZONE = optional(
             "cluster.zone",
