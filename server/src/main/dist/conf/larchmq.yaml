@@ -321,9 +321,9 @@ expiry:
   # queue: none
 
 schedule:
-  ## Maximum number of scheduled (delayed) messages per shard. An extra 10% is reserved for
-  ## permanent destinations that use less than 0.1% of the limit. A transaction can exceed both. The
-  ## default is at most one per 256 bytes of heap.
+  ## Maximum number of scheduled (delayed) messages per shard. An extra 10% is reserved for permanent
+  ## destinations that use less than 0.1% of the limit. A transaction can exceed both. The default is
+  ## at most one per 256 bytes of heap.
   # max: 10000000
 
 transactional:
