@@ -81,7 +81,7 @@ public final class DestinationSettings {
             "persistence",
             "as-sent",
             "always: messages become persistent when they are sent, except to temporary destinations; as-sent: the"
-                    + " sender decides. Dead letters keep their mode.",
+                    + " sender decides. Dead letters and moved messages keep their mode.",
             text -> choice(text, "as-sent", Persistence.AS_SENT, "always", Persistence.ALWAYS),
             value -> value == Persistence.ALWAYS ? "always" : "as-sent"));
     public static final DestinationSetting<Ordering> ORDERING = add(new DestinationSetting<>(
@@ -118,7 +118,7 @@ public final class DestinationSettings {
             "always",
             "always: a consumer with another topic, selector or noLocal replaces an inactive durable"
                     + " subscription and deletes its backlog, as Jakarta Messaging specifies; if-empty: it is"
-                    + " refused while there is a backlog. Not for MQTT.",
+                    + " refused while there is a backlog. Not for MQTT or STOMP.",
             text -> choice(text, "always", Replacement.ALWAYS, "if-empty", Replacement.IF_EMPTY),
             value -> value == Replacement.ALWAYS ? "always" : "if-empty"));
     public static final DestinationSetting<Boolean> EXCLUSIVE = add(new DestinationSetting<>(
