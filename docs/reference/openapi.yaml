@@ -1395,7 +1395,7 @@ paths:
   /api/v1/message/dead:
     get:
       operationId: message.dead
-      summary: Count dead letters by origin, reason and cause. Each shard groups at most 100,000 per queue, into at most 200 groups.
+      summary: Count dead letters in the configured dead-letter and expiry queues by origin, reason and cause. Each shard groups at most 100,000 per queue, into at most 200 groups.
       responses:
         '200':
           description: Done.

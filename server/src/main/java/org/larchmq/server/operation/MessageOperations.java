@@ -204,7 +204,7 @@ public final class MessageOperations {
                         .does(MessageOperations::send),
                 revealing(
                                 "message dead",
-                                "Count dead letters by origin, reason and cause. Each shard groups at most 100,000 per queue, into at most 200 groups.")
+                                "Count dead letters in the configured dead-letter and expiry queues by origin, reason and cause. Each shard groups at most 100,000 per queue, into at most 200 groups.")
                         .shards(ShardPlan.summary(DEAD_LETTERS))
                         .with(BY)
                         .answers(DeadLetters.class, MessageOperations::dead));
