@@ -142,7 +142,8 @@ public final class DestinationSettings {
             "consumers.rate",
             "none",
             "Delivery rate of a queue, or of each subscription, across all its consumers, for example"
-                    + " 50/s, 3000/min or 1/2s. Retries count. Not for RocketMQ consumers that pull by offset.",
+                    + " 50/s, 3000/min or 1/2s. Retries count. Its shards get equal, fixed shares."
+                    + " Not for RocketMQ consumers that pull by offset.",
             text -> isNone(text) ? Optional.empty() : Optional.of(Rate.parse(text)),
             value -> value.map(Rate::toString).orElse("none")));
 
@@ -234,7 +235,8 @@ public final class DestinationSettings {
     public static final DestinationSetting<Long> LIMIT_AGE = add(new DestinationSetting<>(
             "limit.age",
             "none",
-            "The backlog counts as full while its oldest message is older than this, for example 12h.",
+            "The backlog counts as full while its oldest message is older than this, for example 12h."
+                    + " A circuit breaker can exempt messages; see docs/reference/outages.md.",
             DestinationSettings::durationOrNone,
             DestinationSettings::durationText));
     public static final DestinationSetting<WhenFull> WHEN_FULL = add(new DestinationSetting<>(
