@@ -295,7 +295,11 @@ public final class Metrics {
                 "Deliveries that were acknowledged, or need no acknowledgement.",
                 counts.acknowledged(),
                 labels);
-        out.counter(prefix + "messages_redelivered", "Deliveries with JMSRedelivered.", counts.redelivered(), labels);
+        out.counter(
+                prefix + "messages_redelivered",
+                "Deliveries that the broker marks as JMSRedelivered.",
+                counts.redelivered(),
+                labels);
         out.counter(
                 prefix + "messages_dead_lettered",
                 "Messages dead-lettered, or discarded instead by a temporary destination.",
@@ -303,7 +307,7 @@ public final class Metrics {
                 labels);
         out.counter(
                 prefix + "messages_expired",
-                "Expired messages that were discarded or moved to an expiry queue, counted per subscription.",
+                "Expired messages that the broker discarded or moved to an expiry queue, counted per subscription.",
                 counts.expired(),
                 labels);
         out.counter(
