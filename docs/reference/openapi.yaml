@@ -1977,7 +1977,7 @@ paths:
   /api/v1/message/deadletter:
     post:
       operationId: message.deadletter
-      summary: Dead-letter the matching messages now, except unacknowledged and delayed ones.
+      summary: Dead-letter the matching messages now, except unacknowledged and delayed ones. By default, dead letters in a dead-letter queue are refused.
       responses:
         '200':
           description: Done.
@@ -2132,7 +2132,7 @@ paths:
   /api/v1/job/list:
     get:
       operationId: job.list
-      summary: List running and recent jobs, up to 100 per shard.
+      summary: List running and recent jobs, up to 100 per shard. A leader knows only its own.
       responses:
         '200':
           description: Done.
