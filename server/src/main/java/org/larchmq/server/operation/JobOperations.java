@@ -108,7 +108,8 @@ final class JobOperations {
                         .does(call -> change(call, Change.COPY)),
                 destroying(
                                 "message deadletter",
-                                "Dead-letter the matching messages now, except unacknowledged and delayed ones. By default, dead letters in a dead-letter queue are refused.")
+                                "Dead-letter the matching messages now, except unacknowledged and delayed ones."
+                                        + " By default, dead letters in a dead-letter queue are refused.")
                         .shards(ShardPlan.EVERY_HOLDER)
                         .on(SOURCE, Permission.CONSUME)
                         .with(SUBSCRIPTION, CLIENT)
@@ -122,7 +123,9 @@ final class JobOperations {
                         .with(FILTERS)
                         .with(RATE)
                         .does(call -> change(call, Change.REDRIVE)),
-                reading("job list", "List running and recent jobs, up to 100 per shard. A leader knows only its own.")
+                reading(
+                                "job list",
+                                "List running and recent jobs, up to 100 per shard. A leader knows only its own.")
                         .shards(ShardPlan.rows(RowOrder.latestFirst("started")))
                         .lists(
                                 JobView.class,
