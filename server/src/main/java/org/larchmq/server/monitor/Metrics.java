@@ -236,11 +236,11 @@ public final class Metrics {
         if (sockets.problem().isEmpty()) {
             out.gauge(
                     "larchmq_socket_buffers_bytes",
-                    "Kernel socket buffers that count towards the memory limit; 0 without a limit under cgroup v2.",
+                    "Kernel socket buffers that count towards the memory limit; 0 unless cgroup v2 sets a memory limit.",
                     sockets.usedBytes());
             out.gauge(
                     "larchmq_socket_buffers_limit_bytes",
-                    "Socket buffers at which connections are reset; 0 without a limit under cgroup v2.",
+                    "Socket buffers at which connections are reset; 0 unless cgroup v2 sets a memory limit.",
                     sockets.limitBytes());
         }
         String help = "Connections that the broker has closed to free their buffers.";
@@ -338,7 +338,7 @@ public final class Metrics {
         out.histogram("larchmq_batch_bytes", "Bytes that one flush makes durable.", latencies.flushBytes(), 1);
         out.histogram(
                 "larchmq_send_seconds",
-                "Commit latency of non-transacted persistent or forwarded messages, sampled 1 in 64.",
+                "Commit latency of non-transacted sends whose confirmation waits for the log, sampled 1 in 64.",
                 latencies.sendNanos(),
                 1e9);
     }

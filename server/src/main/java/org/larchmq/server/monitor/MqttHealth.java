@@ -104,7 +104,10 @@ public record MqttHealth(MqttOperations.Figures figures, MqttOperations.Orphans 
                 "larchmq_mqtt_publications_dropped",
                 "Forbidden MQTT publications and wills that mqtt.dropForbidden has dropped.",
                 dropped);
-        out.counter("larchmq_mqtt_publications_refused", "MQTT publications that were refused.", refused);
+        out.counter(
+                "larchmq_mqtt_publications_refused",
+                "Refused MQTT publications, except protocol errors and packets above mqtt.maxPacket.",
+                refused);
         out.counter(
                 "larchmq_mqtt_deliveries_oversized",
                 "Deliveries skipped for exceeding an MQTT subscriber's maximum packet size.",
