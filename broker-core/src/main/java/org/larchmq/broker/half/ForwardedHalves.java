@@ -76,7 +76,8 @@ final class ForwardedHalves {
     void reportUndecided(Half half, String why) {
         if (warnings.permits("undecided"))
             LOG.warn(
-                    "LMQ266 The transactional message {} stays undecided: {}. Decide it with `larchmq transactions`",
+                    "LMQ266 The transactional message {} is not published: {}. Remove that cause. Unless `larchmq"
+                            + " transactions` lists it as committed, decide it there",
                     MessageLayout.messageId(half.producerId(), half.sequence()),
                     why);
     }
