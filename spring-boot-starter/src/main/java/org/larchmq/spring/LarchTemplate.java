@@ -187,12 +187,17 @@ public class LarchTemplate {
             Assert.state(position != Position.ENCLOSING, ENCLOSED);
             Assert.state(position == Position.NONE, UNSYNCHRONIZED);
         }
-        return InboxDelivery.hidesSessionOf(connectionFactory()) ? sendAtOnce(messages) : sendWithTemplate(messages);
+        return mustAvoidThreadSession() ? sendAtOnce(messages) : sendWithTemplate(messages);
+    }
+
+    private boolean mustAvoidThreadSession() {
+        return InboxDelivery.hidesSessionOf(connectionFactory())
+                || TransactionScope.hasEndedSession(connectionFactory());
     }
 
     /** Returns the thread's transacted session; null if it has none. */
     private @Nullable JmsResourceHolder jmsTransaction() {
-        if (InboxDelivery.hidesSessionOf(connectionFactory())) return null;
+        if (mustAvoidThreadSession()) return null;
         Object resource = TransactionSynchronizationManager.getResource(connectionFactory());
         if (!(resource instanceof JmsResourceHolder holder)) return null;
         Session session = holder.getSession();

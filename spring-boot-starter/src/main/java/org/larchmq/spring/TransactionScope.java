@@ -1,12 +1,17 @@
 package org.larchmq.spring;
 
+import jakarta.jms.ConnectionFactory;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.extension.SpringTransactions;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.jms.connection.JmsResourceHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -16,6 +21,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 @NullMarked
 final class TransactionScope implements TransactionSynchronization, PriorityOrdered {
+    /** Spring leaves the session of a JMS transaction bound to the thread during the callbacks, but never commits it again. */
+    private static final Set<Object> ENDED_SESSIONS =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private final List<Object> resources;
     private final boolean isReadOnly;
     private boolean isCommitting;
@@ -68,6 +77,16 @@ final class TransactionScope implements TransactionSynchronization, PriorityOrde
         return scope.isWritable() ? !scope.resources.isEmpty() : !scope.isCommitted && isInsideWritable();
     }
 
+    /** Whether the thread's session of a factory belongs to a transaction that has ended. */
+    static boolean hasEndedSession(ConnectionFactory factory) {
+        Object holder = TransactionSynchronizationManager.getResource(factory);
+        return holder != null && ENDED_SESSIONS.contains(holder);
+    }
+
+    private void endSessions() {
+        resources.stream().filter(JmsResourceHolder.class::isInstance).forEach(ENDED_SESSIONS::add);
+    }
+
     boolean owns(Object resource) {
         return resources.contains(resource);
     }
@@ -103,6 +122,7 @@ final class TransactionScope implements TransactionSynchronization, PriorityOrde
 
     @Override
     public void afterCompletion(int status) {
+        endSessions();
         if (outbox != null) outbox.close();
     }
 
@@ -119,6 +139,7 @@ final class TransactionScope implements TransactionSynchronization, PriorityOrde
     @Override
     public void afterCommit() {
         isCommitted = true;
+        endSessions();
         SpringTransactions.decideCommitted(); // before the application's callbacks send
     }
 

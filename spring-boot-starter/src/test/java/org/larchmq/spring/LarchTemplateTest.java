@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.autoconfigure.observation.ObservationAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.tracing.BraveAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.tracing.MicrometerTracingAutoConfiguration;
@@ -28,6 +30,7 @@ import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -93,6 +96,34 @@ class LarchTemplateTest {
                         .hasMessageContaining("cannot join");
             }
             assertThat(Queues.of(context).bodies("q")).containsExactly("committed");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sendsAtOnceInTheCallbacksAfterAJmsTransaction(boolean commits) {
+        runner.run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var manager = new JmsTransactionManager(context.getBean(ConnectionFactory.class));
+            manager.setTransactionSynchronization(JmsTransactionManager.SYNCHRONIZATION_ALWAYS);
+            context.getAutowireCapableBeanFactory().initializeBean(manager, "jmsTransactionManager");
+            new TransactionTemplate(manager).executeWithoutResult(status -> {
+                larch.send("q", "inside");
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        larch.send("q", "committed");
+                    }
+
+                    @Override
+                    public void afterCompletion(int outcome) {
+                        larch.send("q", "completed");
+                    }
+                });
+                if (!commits) status.setRollbackOnly();
+            });
+            assertThat(Queues.of(context).bodies("q"))
+                    .isEqualTo(commits ? List.of("inside", "committed", "completed") : List.of("completed"));
         });
     }
 
