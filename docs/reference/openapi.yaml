@@ -1395,7 +1395,8 @@ paths:
   /api/v1/message/dead:
     get:
       operationId: message.dead
-      summary: Count dead letters in the configured dead-letter and expiry queues by origin, reason and cause. Each shard groups at most 100,000 per queue, into at most 200 groups.
+      summary: Count dead letters in the configured dead-letter and expiry queues by origin, reason and cause. Each shard groups at
+        most 100,000 per queue, into at most 200 groups.
       responses:
         '200':
           description: Done.
@@ -1977,7 +1978,8 @@ paths:
   /api/v1/message/deadletter:
     post:
       operationId: message.deadletter
-      summary: Dead-letter the matching messages now, except unacknowledged and delayed ones. By default, dead letters in a dead-letter queue are refused.
+      summary: Dead-letter the matching messages now, except unacknowledged and delayed ones. By default, dead letters in a dead-letter
+        queue are refused.
       responses:
         '200':
           description: Done.
@@ -2967,7 +2969,8 @@ paths:
   /api/v1/mqtt/session/delete:
     post:
       operationId: mqtt.session.delete
-      summary: Disconnect an MQTT client, and delete its session and queued messages. This publishes its will, if its user may still send it.
+      summary: Disconnect an MQTT client, and delete its session and queued messages. This publishes its will, if its user may still
+        send it.
       responses:
         '200':
           description: Done.
@@ -2998,7 +3001,8 @@ paths:
   /api/v1/mqtt/session/purge:
     post:
       operationId: mqtt.session.purge
-      summary: Delete the MQTT sessions of a user and their queued messages. This publishes their wills, if the user may still send them.
+      summary: Delete the MQTT sessions of a user and their queued messages. This publishes their wills, if the user may still send
+        them.
       responses:
         '200':
           description: Done.
@@ -3571,7 +3575,8 @@ paths:
   /api/v1/keys/deadletter:
     post:
       operationId: keys.deadletter
-      summary: Dead-letter the message that blocks a message group, so that the group continues. By default, dead letters in a dead-letter queue are refused.
+      summary: Dead-letter the message that blocks a message group, so that the group continues. By default, dead letters in a dead-letter
+        queue are refused.
       responses:
         '200':
           description: Done.
