@@ -358,6 +358,7 @@ class ShardedClientTest {
         }
         Schedule schedule = LarchExtensions.of(context).schedule();
         var filter = new Schedule.Filter(queue.toString(), null, null);
+        assertThat(schedule.move(ids.get(5), Instant.MAX)).isEqualTo(Schedule.Answer.MOVED);
         assertThat(schedule.list(filter, "").messages())
                 .extracting(Schedule.Waiting::messageId)
                 .isEqualTo(ids);

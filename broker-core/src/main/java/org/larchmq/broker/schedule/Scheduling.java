@@ -221,7 +221,7 @@ public final class Scheduling {
                 .flatMap(each -> schedule.timers(each).stream())
                 .filter(place -> isMeant(filter, place)
                         && place.dueMillis() >= filter.fromMillis()
-                        && place.dueMillis() < filter.toMillis())
+                        && !filter.endsBefore(place.dueMillis()))
                 .sorted(Comparator.comparingLong(DelayedPlace::dueMillis))
                 .toList();
         return new Views.Page<>(found, "", Optional.empty()).map(this::view);
@@ -309,7 +309,7 @@ public final class Scheduling {
         List<DelayedPlace> found = new ArrayList<>();
         List<DelayedPlace> looked = schedule.after(from, LOOKS_PER_PAGE);
         for (DelayedPlace place : looked) {
-            if (place.dueMillis() >= filter.toMillis()) return new Page(found, "");
+            if (filter.endsBefore(place.dueMillis())) return new Page(found, "");
             if (isMeant(filter, place)) found.add(place);
         }
         boolean isLast = looked.size() < LOOKS_PER_PAGE;

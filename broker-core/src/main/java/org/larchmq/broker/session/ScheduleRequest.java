@@ -41,7 +41,12 @@ public sealed interface ScheduleRequest {
      * @param fromMillis  due at this time or later, ms since 1970
      * @param toMillis    due before this time
      */
-    record Filter(String kind, String destination, long fromMillis, long toMillis) {}
+    record Filter(String kind, String destination, long fromMillis, long toMillis) {
+        /** The end is exclusive, except that {@link Long#MAX_VALUE} means that there is none. */
+        public boolean endsBefore(long dueMillis) {
+            return toMillis != Long.MAX_VALUE && dueMillis >= toMillis;
+        }
+    }
 
     /**
      * Cancels messages: each is cancelled, due already, or unknown.
