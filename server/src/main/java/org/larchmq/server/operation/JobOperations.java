@@ -123,9 +123,7 @@ final class JobOperations {
                         .with(FILTERS)
                         .with(RATE)
                         .does(call -> change(call, Change.REDRIVE)),
-                reading(
-                                "job list",
-                                "List running and recent jobs, up to 100 per shard. A leader knows only its own.")
+                reading("job list", "List running and recent jobs, up to 100 per shard. A leader knows only its own.")
                         .shards(ShardPlan.rows(RowOrder.latestFirst("started")))
                         .lists(
                                 JobView.class,
