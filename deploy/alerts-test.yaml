@@ -210,6 +210,9 @@ tests:
       - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",name="eu",route="standby",state="running"}', values: 0x20}
       - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="b",name="eu",route="standby",state="standby"}', values: 1x20}
       - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="c",name="us",route="gone",state="running"}', values: 1x20}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="d",route="unnamed",state="running"}', values: 0x20}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="e",route="upgraded",state="running"}', values: 1x4 stale}
+      - {series: 'larchmq_bridge_state{job="larchmq-bridge",instance="e",name="eu",route="upgraded",state="running"}', values: _x5 1x15}
     promql_expr_test:
       - expr: count by (alertname, route) (ALERTS{alertstate="firing",alertname=~"LarchMQBridge.+"})
         eval_time: 20m
@@ -217,3 +220,4 @@ tests:
           - {labels: '{alertname="LarchMQBridgeDown"}', value: 1}
           - {labels: '{alertname="LarchMQBridgeRouteDown",route="gone"}', value: 1}
           - {labels: '{alertname="LarchMQBridgeRouteDown",route="standby"}', value: 1}
+          - {labels: '{alertname="LarchMQBridgeRouteDown",route="unnamed"}', value: 1}

@@ -145,9 +145,9 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The bridge does not answer. Look at its process and its log."}
-      # A route on standby counts only if another bridge runs it.
+      # A route on standby counts only if another bridge runs it. A bridge of release 0.5 has no name, so any bridge counts for it.
       - alert: LarchMQBridgeRouteDown
-        expr: group by (job, name, route) (last_over_time(larchmq_bridge_state{name!=""}[1d])) unless on (job, name, route) larchmq_bridge_state{state="running"} == 1
+        expr: group by (job, name, route) (last_over_time(larchmq_bridge_state[1d])) unless on (job, name, route) (larchmq_bridge_state{state="running"} == 1 or group by (job, route) (larchmq_bridge_state{state="running"} == 1))
         for: 5m
         labels: {severity: critical}
-        annotations: {summary: "No bridge named '{{ $labels.name }}' runs the route '{{ $labels.route }}'. See the bridge's log, or silence this for a day if you removed it."}
+        annotations: {summary: "No bridge {{ with $labels.name }}named '{{ . }}' {{ end }}runs the route '{{ $labels.route }}'. See the bridge's log, or silence this for a day if you removed it."}
