@@ -14,6 +14,8 @@ final class DataSourceTransactions {
         /** The DataSource has no transaction, although a connection of it may be in use. */
         NONE,
         INNERMOST,
+        /** Its transaction has completed. Spring still lets a callback join it, but never commits it again. */
+        ENDED,
         /** Its read-write transaction is open, and another one runs inside it. */
         ENCLOSING,
         /** Several DataSources have a transaction, and their managers are not beans. */
@@ -30,10 +32,11 @@ final class DataSourceTransactions {
         TransactionScope enclosing = TransactionScope.enclosingOwnerOf(holder);
         if (enclosing != null) return enclosing.isWritable() ? Position.ENCLOSING : Position.NONE;
 
-        // its manager is not a bean
+        // it has completed, or its manager is not a bean
         if (!isTransactional(dataSource, holder)) return Position.NONE;
         if (innermost != null) return Position.ENCLOSING;
-        return hasUntrackedRival(holder) ? Position.UNKNOWN : Position.INNERMOST;
+        if (hasUntrackedRival(holder)) return Position.UNKNOWN;
+        return TransactionScope.hasEnded(holder) ? Position.ENDED : Position.INNERMOST;
     }
 
     private static boolean hasUntrackedRival(ConnectionHolder own) {

@@ -153,6 +153,7 @@ public class LarchTemplate {
                 if (scope == null && hasUntrackedSession()) assumeDatabaseIsInnermost();
                 return sendWithOutbox(outbox, scope, messages);
             }
+            if (position == Position.ENDED && !hasUntrackedSession()) isWritable = false;
         }
         JmsResourceHolder transaction = jmsTransaction();
         if (isWritable) Assert.state(transaction != null, CANNOT_JOIN);
@@ -247,7 +248,7 @@ public class LarchTemplate {
 
     private boolean mustAvoidThreadSession() {
         return InboxDelivery.hidesSessionOf(connectionFactory())
-                || TransactionScope.hasEndedSession(connectionFactory());
+                || TransactionScope.hasEnded(TransactionSynchronizationManager.getResource(connectionFactory()));
     }
 
     /** Returns the thread's transacted session; null if it has none. */

@@ -1,6 +1,5 @@
 package org.larchmq.spring;
 
-import jakarta.jms.ConnectionFactory;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -82,10 +81,9 @@ final class TransactionScope implements TransactionSynchronization, PriorityOrde
         return scope.isWritable() ? !scope.resources.isEmpty() : !scope.isCommitted && isInsideWritable();
     }
 
-    /** Whether the thread's session of a factory belongs to a transaction that has ended. */
-    static boolean hasEndedSession(ConnectionFactory factory) {
-        Object holder = TransactionSynchronizationManager.getResource(factory);
-        return holder != null && ENDED_RESOURCES.contains(holder);
+    /** Whether a resource of the thread belongs to a transaction that has ended. */
+    static boolean hasEnded(@Nullable Object resource) {
+        return resource != null && ENDED_RESOURCES.contains(resource);
     }
 
     static void trackSessions(List<Object> resources) {

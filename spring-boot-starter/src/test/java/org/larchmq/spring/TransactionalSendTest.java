@@ -356,6 +356,31 @@ class TransactionalSendTest {
         });
     }
 
+    /** As when a {@code @TransactionalEventListener} calls a {@code @Transactional} method. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void transactionThatJoinsAnEndedOneSendsAtOnce(boolean autoCommit) {
+        database.pool.setAutoCommit(autoCommit);
+        withManager(runner, "primary", transaction).run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var next = new TransactionTemplate(transaction.getTransactionManager());
+            next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+            for (String outcome : List.of("committed", "rolled back")) {
+                transaction.executeWithoutResult(status -> {
+                    afterCompletion(() -> transaction.executeWithoutResult(same -> larch.send("q", outcome)));
+                    afterCompletion(() -> next.executeWithoutResult(inner -> {
+                        larch.send("q", "undone");
+                        inner.setRollbackOnly();
+                    }));
+                    if (outcome.equals("rolled back")) status.setRollbackOnly();
+                });
+            }
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("committed", "rolled back");
+        });
+    }
+
     @Test
     void afterCompletionJoinsAnEnclosingJmsTransaction() {
         withManager(runner, "primary", transaction).run(context -> {
