@@ -22,6 +22,9 @@ public final class RepairLosses {
     }
 
     private static void log(String loss) {
-        LOG.error("LMQ128 {}, because repair discarded their entries. Remedy: send them again from their source", loss);
+        LOG.error(
+                "LMQ128 {}, because repair discarded their entries. Remedy: send them again from their source, with new"
+                        + " deduplication IDs if they had any: a resend with its old ID can be dropped as a duplicate",
+                loss);
     }
 }

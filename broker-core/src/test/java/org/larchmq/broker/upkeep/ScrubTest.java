@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.commit.SimulatedLoop;
+import org.larchmq.broker.shard.CapturedLog;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
@@ -160,9 +161,12 @@ class ScrubTest {
         for (long at = 64; at < places[0]; at += 8) disk.flipBit(FIRST_SEGMENT, at * 8);
         new Catalog(disk, "catalog").discard();
         repair();
-        assertThat(SimulatedBroker.on(disk, clock).shard.state().find(false, "lost-1"))
-                .extracting(Destination::unsettledMessages)
-                .isEqualTo(5L);
+        try (CapturedLog log = new CapturedLog(FollowerStore.class)) {
+            assertThat(SimulatedBroker.on(disk, clock).shard.state().find(false, "lost-1"))
+                    .extracting(Destination::unsettledMessages)
+                    .isEqualTo(5L);
+            assertThat(log.lines()).anyMatch(line -> line.contains("LMQ127") && line.contains("delayed messages"));
+        }
     }
 
     @Test
