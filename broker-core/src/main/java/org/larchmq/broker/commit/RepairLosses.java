@@ -21,10 +21,14 @@ public final class RepairLosses {
         log("Messages of the prepared XA branch " + branch + " may be lost");
     }
 
+    public static void reportForgottenIds(long ids) {
+        LOG.warn(
+                "LMQ131 The shard has forgotten its {} deduplication IDs, so that the messages that repair has discarded can"
+                        + " be sent again. A resend of any other earlier message can now be stored twice",
+                ids);
+    }
+
     private static void log(String loss) {
-        LOG.error(
-                "LMQ128 {}, because repair discarded their entries. Remedy: send them again from their source, with new"
-                        + " deduplication IDs if they had any: a resend with its old ID can be dropped as a duplicate",
-                loss);
+        LOG.error("LMQ128 {}, because repair discarded their entries. Remedy: send them again from their source", loss);
     }
 }

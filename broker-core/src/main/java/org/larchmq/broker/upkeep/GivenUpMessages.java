@@ -11,6 +11,7 @@ import java.util.Set;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.RepairLosses;
 import org.larchmq.broker.half.Halves;
+import org.larchmq.broker.journal.DeduplicationEntry.WindowTrimmed;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
@@ -116,6 +117,7 @@ public final class GivenUpMessages {
                     .toList();
             if (!lost.isEmpty()) {
                 shard.cycle().schedule();
+                forgetDeduplicationIds();
                 shard.journal().append(new DelayCancelled(lost));
                 RepairLosses.report(lost.size(), "the schedule");
             }
@@ -196,13 +198,27 @@ public final class GivenUpMessages {
             if (isLost(row.physicalOffset(), row.sizeBytes())) lost.add(offset);
             offset = lane.nextWaiting(offset + 1);
         }
-        if (!lost.isEmpty()) shard.cycle().schedule();
+        if (!lost.isEmpty()) {
+            shard.cycle().schedule();
+            forgetDeduplicationIds();
+        }
         for (Subscription each : lane.destination().holders()) {
             if (each.isDurable()) Settled.appendTo(shard.journal(), each.id(), lane.priority(), lost);
         }
         settledInLane += lost.offsets();
         nextQueueOffset = offset;
         return offset >= end;
+    }
+
+    /**
+     * A window would drop the resend of a lost message. Its ID is unreadable, and a dead letter or a wildcard's copy does not
+     * even tell the window, so all are emptied.
+     */
+    private void forgetDeduplicationIds() {
+        long ids = shard.state().deduplicationWindows().size();
+        if (ids == 0) return;
+        shard.journal().append(new WindowTrimmed(WindowTrimmed.ALL, 0));
+        RepairLosses.reportForgottenIds(ids);
     }
 
     private void ended(Lane lane) {

@@ -62,7 +62,6 @@ class RepairedBranchTest {
             assertThat(restarted.shard.state().branches().find(DAMAGED).messages())
                     .isEqualTo(2);
             assertThat(log.lines()).singleElement().asString().contains("LMQ128", DAMAGED.toString());
-            assertThat(log.lines().get(0)).contains("with new deduplication IDs");
         }
     }
 }

@@ -11,13 +11,17 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.commit.SimulatedLoop;
 import org.larchmq.broker.shard.CapturedLog;
+import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.ReadPace;
@@ -182,6 +186,39 @@ class ScrubTest {
         client.consume(1, DestinationKind.QUEUE, "orders", "", 5, reply -> {});
         broker.run();
         assertThat(client.deliveries).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostMessageCanBeResentWithItsDeduplicationId(boolean isDelayed) {
+        Draft draft = new Draft().bodyBytes(100).property(DeduplicationId.PROPERTY, "payment-17");
+        if (isDelayed) draft.dueAfter(3_600_000);
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        int orders = client.queue("orders");
+        broker.run();
+        long place = broker.shard.log().endOffset();
+        client.send(orders, draft.encode(1, clock.currentTimeMillis()), code -> {});
+        broker.run();
+        client.disconnect();
+        broker.stop();
+        disk.flipBit(FIRST_SEGMENT, (place + 120) * 8);
+        repair();
+        broker = SimulatedBroker.on(disk, clock);
+        scrub(broker);
+        assertThat(waitingIn(broker)).isZero();
+
+        client = broker.connect();
+        for (int number = 2; number <= 3; number++)
+            client.send(client.queue("orders"), draft.encode(number, clock.currentTimeMillis()), code -> {});
+        broker.run();
+
+        assertThat(waitingIn(broker)).isEqualTo(1);
+    }
+
+    private static long waitingIn(SimulatedBroker broker) {
+        return broker.shard.state().find(false, "orders").unsettledMessages()
+                + broker.shard.state().schedule().size();
     }
 
     @Test
