@@ -50,6 +50,9 @@ import org.slf4j.LoggerFactory;
 public final class Forwarder {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
+    /** Stands for the origin of a dead letter that records only the id of a deleted destination. */
+    private static final String UNKNOWN_ORIGIN = "(deleted)";
+
     private final ShardState state;
     private final Journal journal;
     private final CommitLog log;
@@ -300,7 +303,8 @@ public final class Forwarder {
         }
         if (known != null || sentTo == holder.id()) return known;
         Destination from = state.destination(sentTo);
-        if (from == null) return new Trail(DestinationKind.QUEUE, "(deleted)", "", Trail.UNDECIDED, "", 0, 0, "", 0);
+        if (from == null)
+            return new Trail(DestinationKind.QUEUE, UNKNOWN_ORIGIN, "", Trail.UNDECIDED, "", 0, 0, "", 0);
         return new Trail(from.kind(), from.name(), "", Trail.UNDECIDED, "", 0, 0, "", 0);
     }
 
@@ -463,6 +467,12 @@ public final class Forwarder {
                     ErrorCode.SUBSCRIPTION_UNKNOWN,
                     "the subscription of topic '" + trail.originName()
                             + "' that dead-lettered the message was not durable, or an import could not identify it;"
+                            + " move the message to a queue instead");
+        }
+        if (origin(trail) == null && trail.originName().equals(UNKNOWN_ORIGIN)) {
+            throw new ProtocolException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "the destination that the message was sent to has been deleted, and its name is no longer known;"
                             + " move the message to a queue instead");
         }
         if (origin(trail) == null) missingOrigin.accept(trail);

@@ -108,6 +108,25 @@ class HalvesTest {
         assertThat(member.deliveries.get(0).trail().reason()).startsWith("UNDECIDED");
     }
 
+    @Test
+    void anUndecidedDeadLetterIsNotRedrivenAfterItsQueueWasDeletedAsUnused() {
+        test.broker.administer(admin -> admin.changes().set("queue://#", "deleteUnusedAfter", "1min"));
+        test.listen(test.broker.connectAs("alice"), GROUP, Knowledge.UNKNOWN);
+        test.prepare(1, 1);
+        test.sender.disconnect();
+        for (int i = 0; i < 20; i++) test.broker.advance(CHECK_AFTER);
+        for (int i = 0; i < 100; i++) test.broker.advance(1_000);
+        assertThat(test.broker.shard.state().find(false, "orders")).isNull();
+
+        SimulatedClient operator = test.broker.connectAs(Authenticator.OPERATOR);
+        Reply answer = test.broker.answer(then -> operator.admin("change redrive\t9\tbegin\tDLQ\t", then));
+
+        assertThat(answer.name()).contains("changed=0", "failed=1", "move the message to a queue");
+        assertThat(test.broker.shard.state().find(false, "(deleted)")).isNull();
+        assertThat(test.broker.shard.state().find(false, "DLQ").unsettledMessages())
+                .isEqualTo(1);
+    }
+
     /** What goes back to a topic is for all its subscriptions: none of them has given it up. */
     @ParameterizedTest
     @EnumSource(names = {"QUEUE", "TOPIC"})
