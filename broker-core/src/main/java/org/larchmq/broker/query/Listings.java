@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.commit.Slices;
 import org.larchmq.broker.delivery.Consumer;
@@ -20,6 +21,8 @@ import org.larchmq.broker.door.OpenSession;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.exclusive.ExclusiveRole;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.redelivery.FailureStatus;
 import org.larchmq.broker.session.Client;
@@ -71,6 +74,7 @@ public final class Listings {
 
     private final ShardState state;
     private final DestinationPolicy policy;
+    private final Ownership ownership;
     private final Sessions sessions;
     private final Feeds feeds;
     private final FailureStatus failureStatus;
@@ -82,6 +86,7 @@ public final class Listings {
             Rooms rooms, Sessions sessions, Feeds feeds, FailureStatus failureStatus, Slices slices, Ages ages) {
         this.state = rooms.shard().state();
         this.policy = rooms.settings().policy();
+        this.ownership = rooms.topology().ownership();
         this.sessions = sessions;
         this.feeds = feeds;
         this.failureStatus = failureStatus;
@@ -178,11 +183,20 @@ public final class Listings {
                 });
     }
 
-    /** Whether a wildcard subscription receives from a rule's topics without taking the rule's settings. */
+    /**
+     * Whether a wildcard subscription receives from a rule's topics without taking the rule's settings. Of those on other shards,
+     * only the durable ones are known.
+     */
     public boolean hasWiderSubscription(DestinationPattern rule) {
-        return state.patterns().match(rule.name()).stream()
-                .anyMatch(each -> !each.subscriptions().isEmpty()
-                        && !Wildcards.isCoveredBy(each.name(), name -> rule.matches(true, name)));
+        Stream<String> local = state.patterns().match(rule.name()).stream()
+                .filter(each -> !each.subscriptions().isEmpty())
+                .map(Destination::name);
+        Stream<String> remote = ownership.definitions().stream()
+                .filter(SubscriptionDefinition::isPattern)
+                .map(SubscriptionDefinition::topic)
+                .filter(pattern -> Wildcards.matches(pattern, rule.name()));
+        return Stream.concat(local, remote)
+                .anyMatch(pattern -> !Wildcards.isCoveredBy(pattern, name -> rule.matches(true, name)));
     }
 
     /** Whether a rule's topics have a consumer that sends no acknowledgements, so that the broker never learns of its failures. */

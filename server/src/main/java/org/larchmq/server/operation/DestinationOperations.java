@@ -59,6 +59,10 @@ public final class DestinationOperations {
     /** A destination with every setting that holds for it. */
     public record DestinationDetails(DestinationView figures, List<SettingView> settings) {}
 
+    /** Matches the settings that a wildcard subscription takes from its pattern, instead of from a message's topic. */
+    private static final String SETTINGS_OF_PATTERNS =
+            "paused|ordering|replaceSubscriptions|expiry\\.queue|(consumers|limit|ordering|redelivery|retention)\\..+";
+
     private static final RowOrder ORDER = RowOrder.chosenBy(SORT, sort -> switch (sort) {
         case NAME -> RowOrder.BY_DESTINATION;
         case UNSETTLED -> RowOrder.highestFirst("unsettled");
@@ -238,7 +242,7 @@ public final class DestinationOperations {
         if (!rule.isTopic()
                 || Set.of(Wildcards.ZERO_OR_MORE, Wildcards.ONE_OR_MORE).contains(rule.name())) return "";
         boolean isBypassed = setting.equals(DestinationSettings.MQTT_MAX_QUEUED.name())
-                || (setting.matches("paused|ordering\\.exhausted|consumers\\.(timeout|rate)|(limit|redelivery)\\..+")
+                || (setting.matches(SETTINGS_OF_PATTERNS)
                         && call.read(shard ->
                                 shard.listings().hasWiderSubscription(DestinationPattern.parse(rule.toString()))));
         return isBypassed

@@ -354,6 +354,17 @@ class ShardedOperationsTest {
     }
 
     @Test
+    void aSettingWarnsOfAWiderSubscriptionOnAnotherShard() {
+        run("subscription create billing.wide.> wide");
+
+        assertThat(run("destination set topic://billing.wide.a limit.messages 5"))
+                .contains("wider wildcard");
+        assertThat(run("destination set topic://billing.wide.> limit.messages 5"))
+                .doesNotContain("wider wildcard");
+        run("subscription delete wide --yes");
+    }
+
+    @Test
     void aSubscriptionKeepsItsSettingsOnEveryShardAndAcrossAMove() throws Exception {
         run("placement set paced.> --shards b");
         run("subscription create paced.events a/b");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.JMSContext;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -48,6 +49,27 @@ class OpenSubscriberWarningTest {
 
             assertThat(set(broker, "topic://z.a", "ordering.exhausted", "park")).contains("wider wildcard");
             assertThat(set(broker, "topic://z.*", "ordering.exhausted", "park")).contains(RECONNECT);
+        }
+    }
+
+    @Test
+    void settingsThatKeepMessagesOrTheirOrderDoNotReachAWiderWildcard() throws Exception {
+        try (var broker = new AdministeredBroker(data).start()) {
+            broker.call("subscription create", "topic", "z.*", "name", "audit");
+
+            Map.of(
+                            "expiry.queue", "expired",
+                            "replaceSubscriptions", "if-empty",
+                            "retention.time", "7d",
+                            "retention.size", "1GiB",
+                            "consumers.exclusive", "true",
+                            "ordering", "key",
+                            "ordering.unshared", "true")
+                    .forEach((setting, value) -> {
+                        assertThat(set(broker, "topic://z.a", setting, value)).contains("wider wildcard");
+                        assertThat(set(broker, "topic://z.>", setting, value)).doesNotContain("wider wildcard");
+                    });
+            assertThat(set(broker, "topic://z.a", "expiry.timeToLive", "1d")).doesNotContain("wider wildcard");
         }
     }
 }
