@@ -211,6 +211,11 @@ public final class Listings {
                 .anyMatch(feed -> feed != null && feed.openConsumers().stream().anyMatch(Consumer::isUntracked));
     }
 
+    /** Whether this shard has a topic of this name, but no queue. */
+    public boolean hasOnlyTopic(String name) {
+        return state.find(true, name) != null && state.find(false, name) == null;
+    }
+
     public boolean isTemporary(boolean isTopic, String name) {
         Destination found = state.find(isTopic, name);
         return found != null && found.kind().isTemporary();

@@ -275,6 +275,15 @@ public final class DestinationOperations {
                 .orElse("");
     }
 
+    /** A plain name means a queue here, but a topic in the subscription commands. */
+    private static String warningForPlainName(Call call) {
+        String name = call.get(PATTERN).name();
+        boolean isPlain = name.equals(call.arguments().get(PATTERN.name()));
+        return isPlain && call.read(shard -> shard.listings().hasOnlyTopic(name))
+                ? ". Warning: a plain name means a queue. To change the topic, write '" + new Address(true, name) + "'"
+                : "";
+    }
+
     private static Outcome set(Call call) {
         SpellingHints.refuseFilter(String.valueOf(call.arguments().get(PATTERN.name())));
         String pattern = SettingPatterns.check(call.get(PATTERN).toString());
@@ -288,6 +297,7 @@ public final class DestinationOperations {
                         + warningForWildcards(call, call.get(PATTERN), call.get(SETTING))
                         + warningForOpenSubscribers(call, call.get(PATTERN), call.get(SETTING))
                         + warningIfIgnored(pattern, call.get(SETTING))
+                        + warningForPlainName(call)
                         + NameTranslation.warningForSetting(call.get(PATTERN))
                         + warningForTargets(call.get(SETTING), call.get(VALUE)),
                 0);

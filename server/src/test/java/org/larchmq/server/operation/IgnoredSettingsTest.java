@@ -35,6 +35,20 @@ class IgnoredSettingsTest {
         }
     }
 
+    @Test
+    void plainNameOfATopicIsStoredForTheQueueWithAWarning(@TempDir Path data) throws Exception {
+        try (var broker = new AdministeredBroker(data).start()) {
+            broker.call("destination create", "destination", "topic://prices");
+
+            assertThat(set(broker, "prices retention.time 7d")).contains("queue://prices", "Warning", "topic://prices");
+            for (String intended : List.of("topic://prices", "queue://prices", "orders"))
+                assertThat(set(broker, intended + " retention.time 7d")).doesNotContain("Warning");
+
+            broker.call("destination create", "destination", "prices");
+            assertThat(set(broker, "prices retention.time 7d")).doesNotContain("Warning");
+        }
+    }
+
     private static String set(AdministeredBroker broker, String arguments) {
         return broker.larchmq(("destination set " + arguments).split(" ")).out();
     }
