@@ -118,7 +118,7 @@ public final class DestinationSettings {
             "always",
             "always: a consumer with another topic, selector or noLocal replaces an inactive durable"
                     + " subscription and deletes its backlog, as Jakarta Messaging specifies; if-empty: it is"
-                    + " refused while there is a backlog. Not for MQTT or STOMP.",
+                    + " refused while there is a backlog, as it always is for a RocketMQ consumer group. Not for MQTT or STOMP.",
             text -> choice(text, "always", Replacement.ALWAYS, "if-empty", Replacement.IF_EMPTY),
             value -> value == Replacement.ALWAYS ? "always" : "if-empty"));
     public static final DestinationSetting<Boolean> EXCLUSIVE = add(new DestinationSetting<>(

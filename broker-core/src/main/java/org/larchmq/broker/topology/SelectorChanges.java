@@ -98,8 +98,12 @@ public final class SelectorChanges {
                 SubscriptionDefinition.of(subscription).widenCommand(stated));
     }
 
-    /** Whether a consumer may replace a subscription only while that is empty. Protocols replace those of their sessions freely. */
+    /**
+     * Whether a consumer may replace a subscription only while that is empty. Protocols replace those of their sessions freely.
+     * A consumer group is always protected, because its RocketMQ consumers have given it a selector that no application has written.
+     */
     public boolean protectsBacklog(SubscriptionDefinition existing) {
+        if (existing.isGroup()) return true;
         return !existing.terms().isManaged()
                 && policy.of(true, existing.topic(), DestinationSettings.REPLACE_SUBSCRIPTIONS)
                         == DestinationSettings.Replacement.IF_EMPTY;
@@ -127,6 +131,12 @@ public final class SelectorChanges {
     }
 
     public static String remedy(SubscriptionDefinition existing, SubscriptionDefinition wanted) {
+        if (existing.isGroup()) {
+            String selector = existing.terms().selector();
+            return "it is a RocketMQ consumer group, so first consume the backlog "
+                    + (selector.isEmpty() ? "without a selector" : "with the selector \"" + selector + "\"")
+                    + ", choose another name, or run: " + existing.deleteCommand();
+        }
         return "to change the selector in place, put " + WideningSelector.PREFIX + " before it, or run: "
                 + existing.widenCommand(wanted.terms().selector());
     }

@@ -512,5 +512,34 @@ class SelectorChangeTest {
             assertThatThrownBy(() -> set(BOTH, true)).hasMessageContaining("consumer group");
             assertThat(attach(connect(home), "widen:" + BOTH).text()).contains("consumer group");
         }
+
+        @Test
+        void aConsumerWithAnotherSelectorCannotDeleteTheBacklogOfAConsumerGroup() {
+            createGroup();
+            publish("paid");
+
+            Reply refused = attach(connect(home), PAID);
+            assertThat(refused.code()).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
+            assertThat(refused.text()).contains("consumer group", "without a selector");
+            assertThat(define("returns", "").code()).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
+            assertThat(received(consumer(""))).containsExactly(1L);
+        }
+
+        @Test
+        void anEmptyConsumerGroupCanBeReplaced() {
+            createGroup();
+
+            create(PAID);
+
+            assertThat(subscription().isGroup()).isFalse();
+        }
+
+        private void createGroup() {
+            var group = ConsumerRequest.Terms.ofGroup("audit", ConsumerRequest.GroupStart.AUTO);
+            administer(
+                    "main",
+                    admin -> admin.changes()
+                            .subscribe("", new ConsumerRequest.Source(TOPIC, "orders", ""), group, false));
+        }
     }
 }
