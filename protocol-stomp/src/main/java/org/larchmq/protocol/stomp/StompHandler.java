@@ -188,10 +188,12 @@ final class StompHandler implements ProtocolHandler, FrameDecoder.Listener {
     public void closed() {
         if (heartbeat != null) heartbeat.cancel(false);
         if (session != null) session.closed();
-        if (!hasFailed && !connection.wasShed() && requests.hasUnfinishedSend())
+        // a reset discards what the client's kernel has yet to send, which usually cuts a frame short
+        boolean isTruncated = session != null && decoder.hasPartialFrame();
+        if (!hasFailed && !connection.wasShed() && (isTruncated || requests.hasUnfinishedSend()))
             LOG.warn(
-                    "LMQ290 {} has closed its connection while a message was incomplete or had to wait. That message"
-                            + " and all later frames may be lost. Remedy: wait for the receipt of DISCONNECT",
+                    "LMQ290 {} has closed its connection while a frame was incomplete or had to wait. That frame"
+                            + " and all later ones may be lost. Remedy: wait for the receipt of DISCONNECT",
                     connection);
     }
 }

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
 import org.larchmq.protocol.connection.ClientProtocol;
 import org.larchmq.protocol.connection.EdgeConnection;
@@ -84,6 +86,37 @@ class StalledClientsTest {
             while (broker.inspection().vitals().connections() > 1) Thread.sleep(10);
             assertThat(memory.get().stalled().count().total()).isOne();
             assertThat(log.list).noneMatch(event -> event.getMessage().startsWith("LMQ290"));
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SE", "SEND\ndestin", "SEND\ndestination:/queue/orders\n\npa"})
+    void aConnectionThatEndsWithinASmallMessageIsLogged(String start) throws Exception {
+        assertThat(warningsAfter(start)).singleElement().asString().startsWith("LMQ290");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n"})
+    void aConnectionThatEndsOutsideAMessageIsNotLogged(String last) throws Exception {
+        assertThat(warningsAfter(last)).isEmpty();
+    }
+
+    private List<String> warningsAfter(String lastInput) throws InterruptedException {
+        var logger = (Logger) LoggerFactory.getLogger(StompHandler.class);
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try {
+            try (var producer = connect()) {
+                producer.send("/queue/orders", "complete");
+                producer.writeRaw(lastInput);
+            }
+            while (broker.inspection().vitals().connections() > 0) Thread.sleep(10);
+            return log.list.stream().map(ILoggingEvent::getMessage).toList();
         } finally {
             logger.detachAppender(log);
             logger.setLevel(null);

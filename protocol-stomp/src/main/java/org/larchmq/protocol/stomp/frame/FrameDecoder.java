@@ -104,6 +104,11 @@ public final class FrameDecoder {
         return isStreaming;
     }
 
+    /** Whether a frame of any size has begun and is not handled completely. */
+    public boolean hasPartialFrame() {
+        return searchedBytes > 0;
+    }
+
     /** Returns how many bytes to pass to {@link #frame}, without consuming any; 0 if more are needed to tell. */
     public int frameBytes(ByteBuf in) {
         if (unitBytes > 0 || !in.isReadable()) return unitBytes;
