@@ -446,15 +446,15 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         ConsumerRequest.Terms terms = requireNonNull(request).terms();
         consumer.close(
                 isUnseen ? GivenBack.UNSEEN : GivenBack.MAYBE_SEEN,
-                how == Ending.CLOSED && request.ownsSubscription() ? closed -> unsubscribe(terms, done) : done);
+                how == Ending.CLOSED && request.ownsSubscription() ? closed -> unsubscribe(terms, closed, done) : done);
     }
 
     /** A link with a source only leaves a shared subscription that others still use. One without is a request to delete it. */
-    private void unsubscribe(ConsumerRequest.Terms terms, Consumer<Answer> done) {
+    private void unsubscribe(ConsumerRequest.Terms terms, Answer closed, Consumer<Answer> done) {
         boolean isMember = terms.shared() && remote.hasSource();
         session.request((broker, id) -> broker.unsubscribe(id, terms.name(), terms.global()), answer -> {
             boolean isInUse = answer instanceof Answer.Refused why && why.code() == ErrorCode.SUBSCRIPTION_IN_USE;
-            done.accept(isMember && isInUse ? Answer.DONE : answer);
+            done.accept(isMember && isInUse ? closed : answer);
         });
     }
 }

@@ -18,6 +18,7 @@ import org.larchmq.broker.session.Deliveries;
 @NullMarked
 final class ConsumerRouter {
     private final ShardLinks links;
+    private final Predicate<ShardLink> isUnsynced;
     private final Map<Integer, RoutedConsumer> consumers = new HashMap<>();
 
     /** Some of the client's deliveries, in the numbers of their shards. */
@@ -49,12 +50,14 @@ final class ConsumerRouter {
         }
     }
 
-    ConsumerRouter(ShardLinks links) {
+    /** @param isUnsynced whether a shard has yet to confirm some of the session's acknowledgements */
+    ConsumerRouter(ShardLinks links, Predicate<ShardLink> isUnsynced) {
         this.links = links;
+        this.isUnsynced = isUnsynced;
     }
 
     void open(ConsumerRequest request, Consumer<Answer> done) {
-        RoutedConsumer consumer = new RoutedConsumer(links, request, this::confirmRoutes, answer -> {
+        RoutedConsumer consumer = new RoutedConsumer(links, request, isUnsynced, this::confirmRoutes, answer -> {
             if (answer instanceof Answer.Refused) consumers.remove(request.consumerId());
             done.accept(answer);
         });

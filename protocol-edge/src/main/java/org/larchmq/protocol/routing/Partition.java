@@ -59,6 +59,10 @@ final class Partition implements ShardLink.Receiver {
         listener.lost(this);
     }
 
+    boolean hasDelivered() {
+        return lastReceived > 0;
+    }
+
     boolean hasCredit() {
         return creditMessages > 0;
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
@@ -36,6 +37,7 @@ final class RoutedConsumer implements Attachments.Listener {
     private final boolean isTracked;
     private final Attachments attachments;
     private final Runnable attachmentsChanged;
+    private final Predicate<ShardLink> isUnsynced;
     private final Map<Long, Origin> unsettled = new HashMap<>();
     private final ArrayDeque<Surplus> surplus = new ArrayDeque<>(0);
     private long creditMessages;
@@ -53,11 +55,20 @@ final class RoutedConsumer implements Attachments.Listener {
     /** The client's drain, while the surplus is being requeued. */
     private @Nullable Runnable deferredDrain;
 
-    RoutedConsumer(ShardLinks links, ConsumerRequest request, Runnable attachmentsChanged, Consumer<Answer> opened) {
+    /** A shard that may have lost acknowledgements of this consumer; null if there is none. */
+    private @Nullable String unconfirmedShard;
+
+    RoutedConsumer(
+            ShardLinks links,
+            ConsumerRequest request,
+            Predicate<ShardLink> isUnsynced,
+            Runnable attachmentsChanged,
+            Consumer<Answer> opened) {
         this.host = links.host();
         this.id = request.consumerId();
         this.isTracked = request.handling() != ConsumerRequest.Handling.UNTRACKED;
         this.attachmentsChanged = attachmentsChanged;
+        this.isUnsynced = isUnsynced;
         this.creditMessages = request.credit().messages();
         this.creditBytes = request.credit().bytes();
         this.attachments = new Attachments(links, request, this, opened);
@@ -238,11 +249,17 @@ final class RoutedConsumer implements Attachments.Listener {
 
     @Override
     public void lost(Partition partition) {
+        if (partition.hasDelivered() && isUnsynced.test(partition.link)) unconfirmedShard = partition.link.shard();
         attachments.lost(partition);
     }
 
+    /** Always closes the consumer, but answers with a refusal if an acknowledgement may be lost. */
     void close(long lastSeen, Consumer<Answer> done) {
-        Answers.all(attachments.close(), (partition, then) -> close(partition, lastSeen, then), done);
+        String shard = unconfirmedShard;
+        Answers.all(
+                attachments.close(),
+                (partition, then) -> close(partition, lastSeen, then),
+                answer -> done.accept(shard == null ? answer : RoutingSession.acknowledgementsInDoubt(shard)));
     }
 
     private void close(Partition partition, long lastSeen, Consumer<Answer> done) {

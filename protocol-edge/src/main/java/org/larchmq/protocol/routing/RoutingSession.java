@@ -69,7 +69,7 @@ public final class RoutingSession extends PartialSession {
         this.topics = new GroupTopics(links, slots);
         this.transactions = new TransactionRouter(links);
         this.sends = new SendRouter(links, slots, topics, transactions);
-        this.consumers = new ConsumerRouter(links);
+        this.consumers = new ConsumerRouter(links, unsynced::containsKey);
         this.groups = new GroupRouter(links);
         this.pendingMessages = new PendingMessageRouter(links, sends);
         this.positions = new PositionRouter(links, door);
@@ -354,7 +354,7 @@ public final class RoutingSession extends PartialSession {
         });
     }
 
-    /** Confirms the acknowledgements on the links that are left. Only {@link #leave} reports those of a lost one. */
+    /** Confirms the acknowledgements on the links that are left. Closing their consumer or leaving reports the others. */
     private void sync(Consumer<Answer> done) {
         dropLostLinks();
         Answers.all(
@@ -397,7 +397,7 @@ public final class RoutingSession extends PartialSession {
         links.leave(answer -> host.answered(requestId, shard == null ? answer : acknowledgementsInDoubt(shard)));
     }
 
-    private static Answer acknowledgementsInDoubt(String shard) {
+    static Answer acknowledgementsInDoubt(String shard) {
         return new Answer.Refused(
                 ErrorCode.SHARD_UNAVAILABLE,
                 "the leader of the shard '" + shard + "' was lost before it had confirmed all acknowledgements of this"

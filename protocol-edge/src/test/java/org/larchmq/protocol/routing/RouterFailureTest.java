@@ -217,8 +217,21 @@ class RouterFailureTest {
         inject(reader, Fault.CRASH, "b");
         reader.runUntil(reader.steps::isEmpty);
 
+        assertThat(reader.await(reader.request(id -> reader.session.closeConsumer(id, 1, 1))))
+                .isEqualTo(Answer.DONE);
         assertThat(reader.await(reader.request(reader.session::leave))).isEqualTo(Answer.DONE);
         assertThat(depth("b", "b.q")).isZero();
+    }
+
+    @Test
+    void closingAConsumerIsRefusedIfALostShardHadNotConfirmedItsAcknowledgement() {
+        SimulatedProxy reader = receiveAndAcknowledge();
+        inject(reader, Fault.CRASH, "b");
+        reader.runUntil(reader.steps::isEmpty);
+        assertThat(depth("b", "b.q")).isOne();
+
+        assertThat(reader.await(reader.request(id -> reader.session.closeConsumer(id, 1, 1))))
+                .isInstanceOf(Answer.Refused.class);
     }
 
     private SimulatedProxy receiveAndAcknowledge() {

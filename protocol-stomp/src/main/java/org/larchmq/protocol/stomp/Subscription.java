@@ -19,6 +19,7 @@ import org.larchmq.broker.session.ConsumerRequest.Handling;
 import org.larchmq.broker.session.ConsumerRequest.Source;
 import org.larchmq.broker.session.ConsumerRequest.Terms;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
@@ -254,7 +255,11 @@ final class Subscription implements EdgeConsumer.Listener {
         undecided.forEach(SentMessage::requeued);
         undecided.clear();
         releaseBuffers();
-        requireNonNull(consumer).close(GivenBack.MAYBE_SEEN, done);
+        // an ERROR would end the connection, so acknowledgements that a shard has lost are reported at DISCONNECT
+        requireNonNull(consumer).close(GivenBack.MAYBE_SEEN, closed -> {
+            boolean isInDoubt = closed instanceof Answer.Refused why && why.code() == ErrorCode.SHARD_UNAVAILABLE;
+            done.accept(isInDoubt ? Answer.DONE : closed);
+        });
     }
 
     void releaseBuffers() {
