@@ -303,8 +303,7 @@ public final class Forwarder {
         }
         if (known != null || sentTo == holder.id()) return known;
         Destination from = state.destination(sentTo);
-        if (from == null)
-            return new Trail(DestinationKind.QUEUE, UNKNOWN_ORIGIN, "", Trail.UNDECIDED, "", 0, 0, "", 0);
+        if (from == null) return new Trail(DestinationKind.QUEUE, UNKNOWN_ORIGIN, "", Trail.UNDECIDED, "", 0, 0, "", 0);
         return new Trail(from.kind(), from.name(), "", Trail.UNDECIDED, "", 0, 0, "", 0);
     }
 
