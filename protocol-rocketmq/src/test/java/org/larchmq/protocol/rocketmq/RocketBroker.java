@@ -24,6 +24,7 @@ import org.larchmq.broker.EarlyDisconnect;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.amqp.AmqpProtocol;
 import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.rocketmq.grpc.GrpcProtocol;
@@ -94,6 +95,10 @@ public abstract class RocketBroker {
 
     protected RawGrpcClient grpc() throws IOException {
         return new RawGrpcClient(connect("rocketmq-grpc"), topic);
+    }
+
+    protected static long refusals(ErrorCode reason) {
+        return broker.inspection().vitals().refusals().getOrDefault(reason, 0L);
     }
 
     protected JMSContext jms() {

@@ -115,6 +115,16 @@ public final class Publisher {
         preparing.clear();
     }
 
+    /** Handles a send request, and counts its refusal if it fails before it reaches the session, which counts the others. */
+    public void countingRefusal(Runnable send) {
+        try {
+            send.run();
+        } catch (ProtocolException e) {
+            connection.endpoint().tallies().refused(e.code());
+            throw e;
+        }
+    }
+
     /** Stores all messages or none, and reports their ids when they are durable. */
     public void send(String topic, List<RocketMessage> messages, Reply reply, Consumer<Stored> stored) {
         List<MessageBuilder> builders = new ArrayList<>(messages.size());

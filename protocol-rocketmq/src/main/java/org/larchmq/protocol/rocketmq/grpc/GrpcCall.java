@@ -136,10 +136,12 @@ final class GrpcCall implements Reply {
         if (prefix.get(0) != 0)
             throw new ProtocolException(ErrorCode.UNSUPPORTED, "gRPC compression is not supported; turn it off");
         long size = Integer.toUnsignedLong(prefix.getInt(1));
-        if (size > maxRequestBytes)
+        if (size > maxRequestBytes) {
+            connection.endpoint().tallies().refused(ErrorCode.MESSAGE_TOO_LARGE);
             throw new ProtocolException(
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "a request of " + size + " bytes exceeds rocketmq.maxBody; send less, or raise the limit");
+        }
         connection.memory().reserve(size);
         return ByteBuffer.allocate((int) size);
     }

@@ -59,6 +59,10 @@ final class ProducerCalls {
     }
 
     void send(ProtoMessage request, GrpcCall call) {
+        publisher.countingRefusal(() -> publish(request, call));
+    }
+
+    private void publish(ProtoMessage request, GrpcCall call) {
         if (!request.has(MESSAGES)) throw ProtocolException.malformed("the request has no message");
         String topic = GrpcMessages.topic(request.message(MESSAGES));
         List<RocketMessage> messages = decode(request.repeated(MESSAGES), topic);

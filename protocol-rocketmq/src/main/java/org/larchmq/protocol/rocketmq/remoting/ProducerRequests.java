@@ -68,6 +68,10 @@ final class ProducerRequests {
     }
 
     void send(SendRequest request, Response response) {
+        publisher.countingRefusal(() -> publish(request, response));
+    }
+
+    private void publish(SendRequest request, Response response) {
         List<RocketMessage> messages = request.messages(maxBodyBytes, bornAddress, session.timeMillis());
         RocketMessage first = messages.get(0);
         String topic = request.topic();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.rocketmq.Mutations;
 import org.larchmq.protocol.rocketmq.RocketBroker;
 import org.larchmq.protocol.rocketmq.client.Publisher;
@@ -40,6 +41,16 @@ class GrpcTest extends RocketBroker {
 
     private void send(String body) {
         client.send(body, Map.of(), new ProtoWriter());
+    }
+
+    @Test
+    void refusedSendsAreCounted() {
+        long tooLarge = refusals(ErrorCode.MESSAGE_TOO_LARGE);
+        long malformed = refusals(ErrorCode.PROTOCOL);
+        client.status("SendMessage", new byte[] {0, -1, -1, -1, -1});
+        client.status("SendMessage", new ProtoWriter());
+        assertThat(refusals(ErrorCode.MESSAGE_TOO_LARGE)).isEqualTo(tooLarge + 1);
+        assertThat(refusals(ErrorCode.PROTOCOL)).isEqualTo(malformed + 1);
     }
 
     @Test

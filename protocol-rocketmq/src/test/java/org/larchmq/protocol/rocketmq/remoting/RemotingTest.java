@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.rocketmq.Mutations;
 import org.larchmq.protocol.rocketmq.RocketBroker;
 
@@ -58,6 +59,16 @@ class RemotingTest extends RocketBroker {
                     .isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
         client.call(RequestCode.SEND_MESSAGE, Map.of("sysFlag", 0x201), Zstd.compress("zstd".getBytes(UTF_8)));
         assertThat(List.of(client.pull(0).body(), client.pull(1).body())).containsExactly("lz4", "zstd");
+    }
+
+    @Test
+    void refusedSendsAreCounted() {
+        long tooLarge = refusals(ErrorCode.MESSAGE_TOO_LARGE);
+        long invalid = refusals(ErrorCode.INVALID_DESTINATION);
+        client.call(RequestCode.SEND_MESSAGE, Map.of("sysFlag", 0x201), Zstd.compress(new byte[5 << 20]));
+        client.call(RequestCode.SEND_MESSAGE, Map.of("topic", "not a name"), new byte[1]);
+        assertThat(refusals(ErrorCode.MESSAGE_TOO_LARGE)).isEqualTo(tooLarge + 1);
+        assertThat(refusals(ErrorCode.INVALID_DESTINATION)).isEqualTo(invalid + 1);
     }
 
     @Test
