@@ -216,7 +216,8 @@ public class LarchTemplate {
         if (outbox != null && !isCompleting) {
             Position position = outbox.position();
             Assert.state(position != Position.ENCLOSING, ENCLOSED);
-            Assert.state(position == Position.NONE, UNSYNCHRONIZED);
+            // a transactional method that a callback has called leaves the thread marked as without a transaction
+            Assert.state(position == Position.NONE || position == Position.ENDED, UNSYNCHRONIZED);
         }
         if (mustAvoidThreadSession()) return sendAtOnce(messages);
         if (isCompleting && hasSessionOfManager() && !TransactionScope.isCompleting()) {

@@ -381,6 +381,28 @@ class TransactionalSendTest {
         });
     }
 
+    /** As when a {@code @TransactionalEventListener} reads from a repository, and then sends. */
+    @ParameterizedTest
+    @ValueSource(ints = {TransactionDefinition.PROPAGATION_REQUIRED, TransactionDefinition.PROPAGATION_REQUIRES_NEW})
+    void afterCompletionSendsAtOnceAfterATransactionOfItsOwn(int propagation) {
+        database.pool.setAutoCommit(false);
+        withManager(runner, "primary", transaction).run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var lookup = new TransactionTemplate(transaction.getTransactionManager());
+            lookup.setPropagationBehavior(propagation);
+
+            transaction.executeWithoutResult(status -> {
+                afterCompletion(() -> {
+                    lookup.executeWithoutResult(inner -> database.jdbc.execute("SELECT 1"));
+                    larch.send("q", "same callback");
+                });
+                afterCompletion(() -> larch.send("q", "next callback"));
+            });
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("same callback", "next callback");
+        });
+    }
+
     @Test
     void afterCompletionJoinsAnEnclosingJmsTransaction() {
         withManager(runner, "primary", transaction).run(context -> {
