@@ -65,6 +65,8 @@ final class Vendors {
         if (!given.contains("prefetchPolicy.")) jndi.setProperty(prefix + "prefetchPolicy.all", "10");
         // It would hide the properties whose names are not identifiers.
         if (!given.contains("validatePropertyNames")) jndi.setProperty(prefix + "validatePropertyNames", "false");
+        // It would report a refused send only to the listener, and Classic commits the rest of the transaction.
+        if (!given.contains("forceSyncSend")) jndi.setProperty(prefix + "forceSyncSend", "true");
     }
 
     private static void addClassicDefaults(Properties jndi, String given) {

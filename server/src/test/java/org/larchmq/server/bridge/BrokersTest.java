@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.Properties;
 import javax.naming.Context;
 import javax.naming.NamingException;
 import javax.naming.spi.InitialContextFactory;
@@ -92,6 +93,15 @@ class BrokersTest {
         assertThatThrownBy(() -> load(directory, OtherApi.class, "tcp://localhost"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("add the missing jar");
+    }
+
+    /** Classic commits a transaction in which it has refused an AMQP send, so the refusal must be known before the commit. */
+    @Test
+    void qpidJmsWaitsForTheOutcomeOfEachSend() {
+        Properties jndi = new Properties();
+        jndi.setProperty(Context.INITIAL_CONTEXT_FACTORY, "org.apache.qpid.jms.jndi.JmsInitialContextFactory");
+        Vendors.addClientDefaults(jndi);
+        assertThat(jndi).containsEntry("property.connectionfactory.ConnectionFactory.forceSyncSend", "true");
     }
 
     @Test
