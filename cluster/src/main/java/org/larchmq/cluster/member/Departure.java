@@ -57,8 +57,8 @@ final class Departure {
         else if (life.quorum().voters().size() > 1) {
             LOG.warn("LMQ503 No other replica is in sync, so leadership cannot be transferred and clients"
                     + " wait for an election. Non-persistent messages remain only on this disk, and are lost"
-                    + " if the others elect a leader without this broker. Remedy: restart this broker before"
-                    + " the others");
+                    + " if the others elect a leader without this broker. Remedy: restart this broker first,"
+                    + " and until it leads, only as many others as a majority needs");
         }
         if (next != null) life.shard().shard().beginTransfer();
         String missing = "this broker is shutting down, and no in-sync replica can take over";
