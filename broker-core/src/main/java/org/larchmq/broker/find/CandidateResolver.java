@@ -4,10 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.Lane;
@@ -27,7 +26,7 @@ final class CandidateResolver {
     private boolean hasStarted;
     private long searchBelow = Long.MAX_VALUE;
 
-    CandidateResolver(ShardState state, DestinationPolicy policy, Candidate entry, Predicate<Destination> scope) {
+    CandidateResolver(ShardState state, Candidate entry, Predicate<Destination> scope) {
         this.state = state;
         this.entry = entry;
         this.scope = scope;
@@ -35,18 +34,20 @@ final class CandidateResolver {
         addHolder(named);
         (named == null ? state.patterns().all() : state.patterns().matching(named)).forEach(this::addHolder);
         // an undecided half message is dead-lettered without a copy
-        if (entry.isHalf()) addDeadLetterQueues(policy, named);
+        if (entry.isHalf() && mayBeDeadLetter()) addQueuesWithMessages(named);
     }
 
-    private void addDeadLetterQueues(DestinationPolicy policy, @Nullable Destination origin) {
-        if (origin == null) {
-            state.destinations().stream().filter(policy::isDeadLetterQueue).forEach(this::addHolder);
-            return;
+    private boolean mayBeDeadLetter() {
+        HalfEntry.Decision decision = state.halves().decision(entry.producerId(), entry.sequence());
+        return decision == null || decision.outcome() == HalfEntry.HalfOutcome.DEAD_LETTERED;
+    }
+
+    /** The settings may have named any of them as the dead-letter queue at the time. */
+    private void addQueuesWithMessages(@Nullable Destination origin) {
+        for (Destination each : state.destinations()) {
+            if (!each.isTopic() && !each.equals(origin) && each.unsettledMessages() > 0 && scope.test(each))
+                holders.add(each);
         }
-        Stream.concat(
-                        policy.deadLetterQueues().stream(),
-                        policy.queueTemplates().flatMap(each -> each.queueOf(origin.name()).stream()))
-                .forEach(name -> addHolder(state.find(false, name)));
     }
 
     private void addHolder(@Nullable Destination destination) {

@@ -12,7 +12,6 @@ import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.delivery.Feeds;
 import org.larchmq.broker.delivery.TurnBudget;
 import org.larchmq.broker.ownership.QueueIds;
-import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.FindQuery;
 import org.larchmq.broker.session.Found;
 import org.larchmq.broker.session.ScheduleRequest;
@@ -34,7 +33,6 @@ public final class Finder {
     private final Clock clock;
     private final TurnBudget budget;
     private final Forwarder forwarder;
-    private final DestinationPolicy policy;
     private final Indexer indexer;
     private final TracePublisher traces;
     private final QueueIds queueIds;
@@ -46,7 +44,6 @@ public final class Finder {
             Clock clock,
             TurnBudget budget,
             Forwarder forwarder,
-            DestinationPolicy policy,
             Indexer indexer,
             TracePublisher traces,
             QueueIds queueIds) {
@@ -56,7 +53,6 @@ public final class Finder {
         this.clock = clock;
         this.budget = budget;
         this.forwarder = forwarder;
-        this.policy = policy;
         this.indexer = indexer;
         this.traces = traces;
     }
@@ -143,7 +139,7 @@ public final class Finder {
         if (running == MAX_RUNNING)
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED, MAX_RUNNING + " searches are already running; try again later");
-        CompletableFuture<String> page = new Search(shard, policy, indexer, key, collector).start(after);
+        CompletableFuture<String> page = new Search(shard, indexer, key, collector).start(after);
         running++;
         return page.whenComplete((next, failure) -> {
             running--;

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.StoredPayload;
-import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.MemoryQueue;
@@ -33,7 +32,6 @@ final class Search {
     private static final int MEMORY_BYTES_PER_STEP = 1 << 20;
 
     private final Foundation shard;
-    private final DestinationPolicy policy;
     private final Indexer indexer;
     private final SearchKey key;
     private final Collector collector;
@@ -62,9 +60,8 @@ final class Search {
 
     private record Scanned(List<Candidate> candidates, long nextOffset) {}
 
-    Search(Foundation shard, DestinationPolicy policy, Indexer indexer, SearchKey key, Collector collector) {
+    Search(Foundation shard, Indexer indexer, SearchKey key, Collector collector) {
         this.shard = shard;
-        this.policy = policy;
         this.indexer = indexer;
         this.key = key;
         this.collector = collector;
@@ -125,7 +122,7 @@ final class Search {
     }
 
     private CandidateResolver nextResolver() {
-        return new CandidateResolver(shard.state(), policy, candidates.removeFirst(), collector::includes);
+        return new CandidateResolver(shard.state(), candidates.removeFirst(), collector::includes);
     }
 
     private void resolve(CandidateResolver resolver) {

@@ -410,7 +410,6 @@ public final class Shard {
                 delivery.clock(),
                 delivery.budget(),
                 delivery.forwarder(),
-                destinationPolicy,
                 checkpointer.indexer(),
                 traces,
                 topology.ownership().queueIds());

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.larchmq.broker.find.Searches;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.HalfRequest.Decide;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
@@ -125,6 +126,23 @@ class HalvesTest {
         assertThat(test.broker.shard.state().find(false, "(deleted)")).isNull();
         assertThat(test.broker.shard.state().find(false, "DLQ").unsettledMessages())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void anUndecidedDeadLetterIsFoundAfterItsQueueHasStoppedBeingADeadLetterQueue() {
+        String setting = "redelivery.deadLetterQueue";
+        test.broker.administer(admin -> admin.changes().set("queue://orders", setting, "former"));
+        test.listen(test.broker.connectAs("alice"), GROUP, Knowledge.UNKNOWN);
+        test.prepare(1, 2);
+        test.sender.disconnect();
+        for (int i = 0; i < 20; i++) test.broker.advance(CHECK_AFTER);
+        test.broker.administer(admin -> admin.changes().set("queue://orders", setting, "current"));
+
+        assertThat(test.broker.shard.state().find(false, "former").unsettledMessages())
+                .isEqualTo(2);
+        for (int number = 1; number <= 2; number++)
+            assertThat(Searches.find(test.broker, "ID:" + Long.toHexString(PRODUCER) + "-" + number))
+                    .hasSize(1);
     }
 
     /** What goes back to a topic is for all its subscriptions: none of them has given it up. */
