@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Bounds the time at which each offset of a lane was filled, from periodic samples of the lane's end. This corrects the
- * time of a message that was stored long before its transaction committed, or that has only its sender's timestamp.
+ * time of a message that was stored long before its transaction committed.
  */
 @NullMarked
 final class ArrivalTimes {

@@ -203,8 +203,9 @@ final class LaneMeter {
         int at = inMemory ? 0 : StoredPayload.messageAt(stored, stored.position());
         int size = stored.limit() - at;
         long bytes = (long) size + (MessageLayout.isLarge(stored, at) ? LargeBody.bodyBytes(stored, at) : 0);
-        long storedAt =
-                inMemory ? MessageLayout.timestampMillis(stored, at) : EntryTime.millis(stored, stored.position());
+        long storedAt = inMemory
+                ? lane.inMemory().get(queueOffset).arrivalMillis()
+                : EntryTime.millis(stored, stored.position());
         long since = Math.max(storedAt, MessageLayout.deliveryTimeMillis(stored, at));
         if (!inMemory) since = Math.max(since, state.arrivedNotBeforeMillis(lane, queueOffset));
         lastRead = new Facts(queueOffset, bytes, inMemory ? 0 : size, since);

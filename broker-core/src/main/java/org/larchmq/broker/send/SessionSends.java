@@ -142,7 +142,13 @@ public final class SessionSends {
 
     private boolean isKeptInMemory(Destination destination, MessageRef message) {
         boolean isKept = state.keepInMemory(
-                destination, message.buffer(), message.at(), message.size(), log.endOffset(), client.publisher());
+                destination,
+                message.buffer(),
+                message.at(),
+                message.size(),
+                log.endOffset(),
+                sends.shard.clock().currentTimeMillis(),
+                client.publisher());
         if (isKept && message.isTracked()) state.duplicates().keptInMemoryBy(message.producerId(), client.user());
         if (isKept) writer.acceptedInMemory(destination, message);
         return isKept;

@@ -24,9 +24,16 @@ final class MemoryMessages {
     }
 
     /** Keeps a message for the subscriptions that want it; false when the budget is used up. */
-    boolean keep(Destination destination, ByteBuffer buffer, int at, int size, long arrivedAt, String publisher) {
+    boolean keep(
+            Destination destination,
+            ByteBuffer buffer,
+            int at,
+            int size,
+            long arrivedAt,
+            long nowMillis,
+            String publisher) {
         int wanted = countWanting(destination, buffer, at, publisher);
-        if (wanted > 0 && !keep(destination, buffer, at, size, publisher, wanted)) return false;
+        if (wanted > 0 && !keep(destination, buffer, at, size, nowMillis, publisher, wanted)) return false;
         if (MessageLayout.isTracked(buffer, at)) duplicates.keptInMemory(buffer, at, arrivedAt);
         destination.count(Traffic.Event.IN, 1);
         return true;
@@ -40,19 +47,20 @@ final class MemoryMessages {
             int at,
             int size,
             long arrivedAt,
+            long nowMillis,
             String publisher) {
         List<Lane> filled = new ArrayList<>(patterns.size());
         boolean fits = true;
         for (Destination pattern : patterns) {
             int wanted = countWanting(pattern, buffer, at, publisher);
             if (wanted == 0) continue;
-            fits = keep(pattern, buffer, at, size, publisher, wanted);
+            fits = keep(pattern, buffer, at, size, nowMillis, publisher, wanted);
             if (!fits) break;
             Lane lane = pattern.lane(StoredPriority.effective(buffer, at));
             lane.inMemory().setTopicOfLast(topic);
             filled.add(lane);
         }
-        if (fits && keep(topic, buffer, at, size, arrivedAt, publisher)) {
+        if (fits && keep(topic, buffer, at, size, arrivedAt, nowMillis, publisher)) {
             for (Destination pattern : patterns) pattern.count(Traffic.Event.IN, 1);
             return true;
         }
@@ -65,13 +73,20 @@ final class MemoryMessages {
             settle(each, lane.priority(), lane.inMemory().endOffset() - 1);
     }
 
-    private boolean keep(Destination destination, ByteBuffer buffer, int at, int size, String publisher, int wanted) {
+    private boolean keep(
+            Destination destination,
+            ByteBuffer buffer,
+            int at,
+            int size,
+            long nowMillis,
+            String publisher,
+            int wanted) {
         int priority = StoredPriority.effective(buffer, at);
         Lane lane = queues.lane(destination, priority);
         MemoryQueue queue = lane.inMemory();
         int tagHash = MessageLayout.tagHash(buffer, at);
         long loggedBefore = lane.logged().endOffset();
-        if (!queue.append(buffer, at, size, tagHash, loggedBefore, publisher, wanted)) return false;
+        if (!queue.append(buffer, at, size, tagHash, loggedBefore, nowMillis, publisher, wanted)) return false;
         long expiration = MessageLayout.expirationMillis(buffer, at);
         if (expiration != NewMessage.NEVER) queues.expiring().noteLastInMemory(lane, expiration);
         for (int i = 0; i < asked.size(); i++) asked.get(i).offerInMemory(priority, queue.endOffset() - 1, wanting[i]);

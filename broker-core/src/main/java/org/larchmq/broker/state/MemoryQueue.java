@@ -32,11 +32,14 @@ public final class MemoryQueue {
         private final byte[] bytes;
         private final int tagHash;
         private final long loggedBefore;
+        private final long arrivalMillis;
         private final String publisher;
         private int unsettledSubscriptions;
         private Destination topic;
 
-        private Message(byte[] bytes, int tagHash, long loggedBefore, String publisher, int subscriptions) {
+        private Message(
+                byte[] bytes, int tagHash, long loggedBefore, long arrivalMillis, String publisher, int subscriptions) {
+            this.arrivalMillis = arrivalMillis;
             this.bytes = bytes;
             this.tagHash = tagHash;
             this.loggedBefore = loggedBefore;
@@ -57,6 +60,11 @@ public final class MemoryQueue {
             return loggedBefore;
         }
 
+        /** By the broker's clock, unlike the message's timestamp. */
+        public long arrivalMillis() {
+            return arrivalMillis;
+        }
+
         /** The topic it was sent to; null unless it is in the lane of a wildcard pattern. */
         public Destination topic() {
             return topic;
@@ -74,13 +82,20 @@ public final class MemoryQueue {
 
     /** Copies the message in; false when the budget is used up. */
     boolean append(
-            ByteBuffer source, int at, int size, int tagHash, long loggedBefore, String publisher, int subscriptions) {
+            ByteBuffer source,
+            int at,
+            int size,
+            int tagHash,
+            long loggedBefore,
+            long nowMillis,
+            String publisher,
+            int subscriptions) {
         if (!budget.take(size, usedBytes)) return false;
         usedBytes += MemoryBudget.taken(size);
         if (end - ringStart == ring.length) makeRoom();
         byte[] copy = new byte[size];
         source.get(at, copy);
-        ring[index(end++)] = new Message(copy, tagHash, loggedBefore, publisher, subscriptions);
+        ring[index(end++)] = new Message(copy, tagHash, loggedBefore, nowMillis, publisher, subscriptions);
         inRing++;
         return true;
     }

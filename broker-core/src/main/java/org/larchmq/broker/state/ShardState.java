@@ -571,10 +571,17 @@ public final class ShardState implements StateMachine {
 
     /** Keeps a message in memory for the subscriptions that want it; false when the budget is used up. */
     public boolean keepInMemory(
-            Destination destination, ByteBuffer buffer, int at, int size, long arrivedAt, String publisher) {
+            Destination destination,
+            ByteBuffer buffer,
+            int at,
+            int size,
+            long arrivedAt,
+            long nowMillis,
+            String publisher) {
         List<Destination> patterns = patterns().matching(destination);
-        if (!patterns.isEmpty()) return inMemory.keep(destination, patterns, buffer, at, size, arrivedAt, publisher);
-        return inMemory.keep(destination, buffer, at, size, arrivedAt, publisher);
+        if (!patterns.isEmpty())
+            return inMemory.keep(destination, patterns, buffer, at, size, arrivedAt, nowMillis, publisher);
+        return inMemory.keep(destination, buffer, at, size, arrivedAt, nowMillis, publisher);
     }
 
     /** A subscription is done with a message in memory. */

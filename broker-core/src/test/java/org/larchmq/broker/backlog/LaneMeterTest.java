@@ -93,6 +93,7 @@ class LaneMeterTest extends OrdersQueue {
         LaneMeter meter = meter(false, 1_000);
         for (int offset = 0; offset < 400; offset++) {
             meter.noteEnd(began + offset, 1);
+            broker.advance(1);
             post(misdated);
         }
         assertThat(meter.head(subscription(), 0).sinceMillis()).isEqualTo(began);

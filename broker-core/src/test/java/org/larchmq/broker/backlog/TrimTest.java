@@ -102,6 +102,17 @@ class TrimTest extends OrdersQueue {
     }
 
     @Test
+    void oldTimestampDoesNotAgeAMessageThatWaitedBeforeTheLimitWasSet() {
+        send(message().persistent(false).stampedAhead(-3_600_000));
+        pass(30_000);
+        set("limit.age", "1min");
+        pass(20_000);
+        assertThat(orders().droppedMessages()).isZero();
+        pass(20_000);
+        assertThat(orders().droppedMessages()).isOne();
+    }
+
+    @Test
     void aDelayedMessageAgesFromItsDeliveryTime() {
         set("limit.age", "1min");
         send(message().dueAfter(100_000));

@@ -20,7 +20,7 @@ class HandoutsTest {
     private void keepInMemory(int messages) {
         for (int i = 0; i < messages; i++) {
             var message = shard.message(4);
-            assertThat(shard.state.keepInMemory(orders, message.buffer(), message.at(), message.size(), 0, null))
+            assertThat(shard.state.keepInMemory(orders, message.buffer(), message.at(), message.size(), 0, 0, null))
                     .isTrue();
         }
     }

@@ -15,7 +15,7 @@ class LaneTest {
 
     private MemoryQueue.Message keepInMemory(Destination into) {
         MessageRef message = TestState.message(1, 4, 0, 0, 0);
-        assertThat(state.keepInMemory(into, message.buffer(), message.at(), message.size(), 0, null))
+        assertThat(state.keepInMemory(into, message.buffer(), message.at(), message.size(), 0, 0, null))
                 .isTrue();
         MemoryQueue memory = into.lane(4).inMemory();
         return memory.get(memory.endOffset() - 1);

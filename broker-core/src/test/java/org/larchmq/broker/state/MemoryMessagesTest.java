@@ -25,7 +25,7 @@ class MemoryMessagesTest {
 
     private boolean keep(Destination into, long expiration) {
         MessageRef message = TestState.message(++sequence, 4, MessageLayout.FLAG_TRACKED, expiration, 0);
-        return state.keepInMemory(into, message.buffer(), message.at(), message.size(), shard.logEnd(), "me");
+        return state.keepInMemory(into, message.buffer(), message.at(), message.size(), shard.logEnd(), 0, "me");
     }
 
     private long held() {

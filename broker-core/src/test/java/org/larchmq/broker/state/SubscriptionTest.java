@@ -20,7 +20,7 @@ class SubscriptionTest {
 
     private void keepInMemory(int priority) {
         MessageRef message = TestState.message(1, priority, MessageLayout.FLAG_TRACKED, 0, 0);
-        shard.state.keepInMemory(topic, message.buffer(), message.at(), message.size(), shard.logEnd(), "me");
+        shard.state.keepInMemory(topic, message.buffer(), message.at(), message.size(), shard.logEnd(), 0, "me");
     }
 
     private void makeVisible() {

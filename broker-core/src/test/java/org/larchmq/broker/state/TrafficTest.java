@@ -55,7 +55,7 @@ class TrafficTest {
     void aMessageThatOverflowsIntoTheLogCountsOnce() {
         MessageRef message = shard.message(4);
         for (int i = 0; i < 20; i++) {
-            boolean isKept = shard.state.keepInMemory(orders, message.buffer(), 0, message.size(), 0, null);
+            boolean isKept = shard.state.keepInMemory(orders, message.buffer(), 0, message.size(), 0, 0, null);
             if (!isKept) shard.store(orders, 4, 1);
         }
         assertThat(orders.lane(4).logged().endOffset()).isBetween(1L, 19L);
