@@ -218,7 +218,7 @@ public final class Transaction implements TransactedSends {
         messages.forget();
         return JmsErrors.failed(
                 ClientError.OUTCOME_UNKNOWN,
-                "the broker's answer to commit() was lost, so that the transaction may or may not be committed: "
+                "the broker's answer to commit() was lost, so that the transaction may or may not be committed, and another commit() does not retry it: "
                         + why.getMessage(),
                 why);
     }
