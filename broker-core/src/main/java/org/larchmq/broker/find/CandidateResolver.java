@@ -45,8 +45,8 @@ final class CandidateResolver {
     /** The settings may have named any of them as the dead-letter queue at the time. */
     private void addQueuesWithMessages(@Nullable Destination origin) {
         for (Destination each : state.destinations()) {
-            if (!each.isTopic() && !each.equals(origin) && each.unsettledMessages() > 0 && scope.test(each))
-                holders.add(each);
+            boolean mayHoldIt = each.unsettledMessages() > 0 || each.retention() != null;
+            if (!each.isTopic() && !each.equals(origin) && mayHoldIt && scope.test(each)) holders.add(each);
         }
     }
 

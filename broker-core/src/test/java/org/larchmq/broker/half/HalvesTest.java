@@ -145,6 +145,24 @@ class HalvesTest {
                     .hasSize(1);
     }
 
+    @Test
+    void anUndecidedDeadLetterIsFoundWhileItIsOnlyRetained() {
+        test.broker.administer(admin -> admin.changes().set("queue://DLQ", "retention.time", "7d"));
+        test.listen(test.broker.connectAs("alice"), GROUP, Knowledge.UNKNOWN);
+        test.prepare(1, 1);
+        test.sender.disconnect();
+        for (int i = 0; i < 20; i++) test.broker.advance(CHECK_AFTER);
+        SimulatedClient consumer = test.broker.connect();
+        test.broker.answer(then -> consumer.consume(1, DestinationKind.QUEUE, "DLQ", "", 1, then));
+        test.broker.answer(then -> consumer.acknowledge(
+                true, then, new long[] {1, consumer.deliveries.get(0).sequence(), 1}));
+
+        assertThat(test.broker.shard.state().find(false, "DLQ").unsettledMessages())
+                .isZero();
+        assertThat(Searches.find(test.broker, "ID:" + Long.toHexString(PRODUCER) + "-1"))
+                .hasSize(1);
+    }
+
     /** What goes back to a topic is for all its subscriptions: none of them has given it up. */
     @ParameterizedTest
     @EnumSource(names = {"QUEUE", "TOPIC"})
