@@ -33,6 +33,7 @@ import org.larchmq.broker.journal.TransactionEntry;
 import org.larchmq.broker.journal.UndoEntry;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.store.queue.ConsumeQueueStore;
 
@@ -567,6 +568,14 @@ public final class ShardState implements StateMachine {
 
     public MemoryBudget budget() {
         return budget;
+    }
+
+    /** @deprecated it takes the sender's timestamp for the time of arrival; pass the broker's time */
+    @Deprecated
+    public boolean keepInMemory(
+            Destination destination, ByteBuffer buffer, int at, int size, long arrivedAt, String publisher) {
+        return keepInMemory(
+                destination, buffer, at, size, arrivedAt, MessageLayout.timestampMillis(buffer, at), publisher);
     }
 
     /** Keeps a message in memory for the subscriptions that want it; false when the budget is used up. */
