@@ -15,6 +15,7 @@ import org.apache.qpid.protonj2.types.transactions.Discharge;
 import org.apache.qpid.protonj2.types.transactions.TransactionErrors;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.apache.qpid.protonj2.types.transport.LinkError;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -76,9 +77,15 @@ final class CoordinatorLink extends InboundLink {
     }
 
     private void discharged(IncomingDelivery delivery, Answer answer) {
-        if (answer instanceof Answer.Refused refused)
-            reject(delivery, Errors.condition(TransactionErrors.TRANSACTION_ROLLBACK, refused));
+        if (answer instanceof Answer.Refused refused) reject(delivery, rolledBack(refused));
         else settle(delivery, Accepted.getInstance());
+    }
+
+    /** Qpid JMS reports the specification's condition as a transaction in doubt, and any other as a rollback. */
+    private ErrorCondition rolledBack(Answer.Refused refused) {
+        return context.isQpidJms()
+                ? Errors.condition(refused)
+                : Errors.condition(TransactionErrors.TRANSACTION_ROLLBACK, refused);
     }
 
     private @Nullable Object takeBody() {

@@ -1,6 +1,7 @@
 package org.larchmq.protocol.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.protocol.amqp.RawClient.begin;
 import static org.larchmq.protocol.amqp.RawClient.encode;
 import static org.larchmq.protocol.amqp.RawClient.outcome;
@@ -8,6 +9,9 @@ import static org.larchmq.protocol.amqp.RawClient.receiver;
 import static org.larchmq.protocol.amqp.RawClient.sender;
 
 import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSProducer;
+import jakarta.jms.TransactionRolledBackRuntimeException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +99,20 @@ class TransactionsTest extends FrameClient {
             declare();
         }
         assertThat(leftAfterClose()).isEmpty();
+    }
+
+    @Test
+    void qpidJmsReportsARefusedCommitAsRolledBack() throws Exception {
+        JMSContext context = qpid("", JMSContext.SESSION_TRANSACTED);
+        JMSProducer producer = context.createProducer().send(context.createQueue(name), "accepted");
+        producer.setProperty("JMS_LARCH_DELIVER_AT", "soon").send(context.createQueue(name), "refused");
+
+        assertThatThrownBy(context::commit)
+                .isInstanceOf(TransactionRolledBackRuntimeException.class)
+                .hasMessageContaining("JMS_LARCH_DELIVER_AT");
+        context.createProducer().send(context.createQueue(name), "next");
+        context.commit();
+        assertThat(leftAfterClose()).containsExactly("next");
     }
 
     @Test
