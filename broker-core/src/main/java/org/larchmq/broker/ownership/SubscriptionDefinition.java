@@ -13,6 +13,7 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.session.Requester;
+import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.SubscriptionTerms;
@@ -116,9 +117,9 @@ public record SubscriptionDefinition(
 
     /** The command line that creates this subscription. */
     public String createCommand() {
-        return "larchmq subscription create " + quoted(topic) + " " + nameArguments()
+        return "larchmq subscription create " + ShellArguments.quote(topic) + " " + nameArguments()
                 + " --kind " + (isGroup() ? "group" : terms.shared() ? "shared" : "unshared")
-                + (terms.selector().isEmpty() ? "" : " --selector " + quoted(terms.selector()))
+                + (terms.selector().isEmpty() ? "" : " --selector " + ShellArguments.quote(terms.selector()))
                 + (terms.noLocal() ? " --no-local" : "")
                 + (!isPattern && Wildcards.isPattern(topic) ? " --literal" : "");
     }
@@ -131,8 +132,8 @@ public record SubscriptionDefinition(
     public String setCommand(String selector) {
         boolean isPlain =
                 selector.chars().noneMatch(c -> "\"$`\\!".indexOf(c) >= 0); // selectors are full of single quotes
-        return "larchmq subscription set " + quoted(topic) + " " + nameArguments() + " --selector "
-                + (isPlain ? '"' + selector + '"' : quoted(selector));
+        return "larchmq subscription set " + ShellArguments.quote(topic) + " " + nameArguments() + " --selector "
+                + (isPlain ? '"' + selector + '"' : ShellArguments.quote(selector));
     }
 
     /** The command line that makes this subscription keep what a selector matches too. */
@@ -145,11 +146,8 @@ public record SubscriptionDefinition(
     }
 
     private String nameArguments() {
-        return quoted(terms.name()) + (terms.owner().isEmpty() ? "" : " --client " + quoted(terms.owner()));
-    }
-
-    private static String quoted(String argument) {
-        return "'" + argument.replace("'", "'\\''") + "'";
+        return ShellArguments.quote(terms.name())
+                + (terms.owner().isEmpty() ? "" : " --client " + ShellArguments.quote(terms.owner()));
     }
 
     /** Whether a shard's subscription of this name can follow this definition without being replaced. */
@@ -232,7 +230,8 @@ public record SubscriptionDefinition(
                 + "', but the cluster defines it with another topic, selector or kind, and it misses new messages there until these are gone:"
                 + " save them with 'larchmq export --shard "
                 + shard + "'"
-                + " while its topic is placed on that shard, then run: larchmq destination purge " + quoted(source)
+                + " while its topic is placed on that shard, then run: larchmq destination purge "
+                + ShellArguments.quote(source)
                 + " --subscription " + nameArguments() + " --shard " + shard);
     }
 

@@ -15,6 +15,7 @@ import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HeapDefault;
+import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.message.Units;
 
@@ -182,7 +183,7 @@ record SharedSettings(Map<String, String> values) {
     /** Quoted where a shell would split it. */
     private String shown(String name) {
         String setting = name + "=" + values.get(name);
-        return setting.matches(".*[ ()&|'\\\\].*") ? "'" + setting.replace("'", "'\\''") + "'" : setting;
+        return setting.matches(".*[ ()&|'\\\\].*") ? ShellArguments.quote(setting) : setting;
     }
 
     /** Says what another broker has to be started with to have some of them. */

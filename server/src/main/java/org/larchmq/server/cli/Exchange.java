@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.message.Compression;
 import org.larchmq.server.job.JobView;
 import org.larchmq.server.json.Json;
@@ -36,9 +37,7 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
             String more = answer.containsKey("total")
                     ? "There are " + answer.get("total") + " in all."
                     : "There may be more.";
-            command.getErr()
-                    .println(more + " Next page: --after '"
-                            + Tables.printable(next).replace("'", "'\\''") + "'");
+            command.getErr().println(more + " Next page: --after " + ShellArguments.quote(Tables.printable(next)));
         }
         return reportMissingShards(answer);
     }

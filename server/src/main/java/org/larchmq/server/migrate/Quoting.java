@@ -2,6 +2,7 @@ package org.larchmq.server.migrate;
 
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.settings.ShellArguments;
 
 /** Keeps text from the old configuration from being read as syntax. */
 @NullMarked
@@ -11,7 +12,7 @@ final class Quoting {
     private Quoting() {}
 
     static String shell(String text) {
-        return text.matches("[\\w./:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return text.matches("[\\w./:-]+") ? text : ShellArguments.quote(text);
     }
 
     /** Returns a scalar of one line, so that it can also stand in a comment. */

@@ -21,6 +21,7 @@ import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.ForwardingRules;
 import org.larchmq.broker.settings.IgnoredSettings;
+import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.message.Names;
 import org.larchmq.message.SpellingHints;
 import org.larchmq.message.Wildcards;
@@ -128,7 +129,7 @@ public final class DestinationOperations {
                                 "Pause delivery, except to wildcard subscriptions; producers can still send.")
                         .shards(ShardPlan.PAUSE)
                         .on(DESTINATION, Permission.MANAGE)
-                        .does(call -> pause(call, true)),
+                        .does(DestinationOperations::pause),
                 changing("destination resume", "Resume delivery to consumers after a pause, and close an open circuit.")
                         .shards(ShardPlan.RESUME)
                         .on(DESTINATION, Permission.MANAGE)
@@ -231,20 +232,35 @@ public final class DestinationOperations {
         // this count is for the shard that merges the outcomes, and no caller gets it
         if (!ShardCall.of(call).isMain())
             return Outcome.of(closed == 0 ? "Resumed " + address : describeClosedCircuits(address), closed);
-        if (closed == 0) return pause(call, false);
-        if (!DestinationPattern.hasWildcard(address.name())) pause(call, false);
-        return Outcome.of(describeClosedCircuits(address));
+        if (closed == 0 || !DestinationPattern.hasWildcard(address.name())) setPaused(call, false);
+        String unset = "destination unset " + ShellArguments.quote(address.toString()) + " --setting paused";
+        return Outcome.of(closed == 0 ? "Resumed " + address : describeClosedCircuits(address))
+                .withWarnings(warningsForExemption(call, address, DestinationSettings.PAUSED.name(), unset));
+    }
+
+    /** Resuming what another rule pauses leaves a setting behind, which also overrides that rule's later pauses. */
+    static List<String> warningsForExemption(Call call, Address address, String setting, String unsetCommand) {
+        var exemption = new SettingView(setting, "false", address.toString());
+        return call.read(Administrator::runTimeSettings).contains(exemption)
+                ? List.of(
+                        "it is now exempt from the pauses of other rules, including later ones; to end that, run: larchmq "
+                                + unsetCommand)
+                : List.of();
     }
 
     static String describeClosedCircuits(Address address) {
         return "Resumed " + address + ", and closed its open circuits or ended the pause of its consumers";
     }
 
-    private static Outcome pause(Call call, boolean paused) {
+    private static void setPaused(Call call, boolean paused) {
         Address address = call.get(DESTINATION);
         boolean isOperator = call.hasRole(ConsoleRole.OPERATOR);
         call.change(changes -> changes.pause(address.isTopic(), address.name(), paused, isOperator));
-        if (!paused) return Outcome.of("Resumed " + address);
+    }
+
+    private static Outcome pause(Call call) {
+        Address address = call.get(DESTINATION);
+        setPaused(call, true);
         return Outcome.of("Paused " + address)
                 .withWarnings(warningsForSubscribers(call, address, DestinationSettings.PAUSED.name()));
     }

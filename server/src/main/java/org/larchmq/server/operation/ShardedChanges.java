@@ -1,5 +1,6 @@
 package org.larchmq.server.operation;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -222,8 +223,11 @@ final class ShardedChanges {
         if (Totals.sum(closed.results().values(), "count") == 0) return shards.ask(Routes.MAIN, Map.of());
         Address address = shards.destination().orElseThrow();
         Set<String> missing = new TreeSet<>(shown.missing());
+        List<Map<String, Object>> parts = new ArrayList<>(closed.results().values());
         try {
-            if (shards.ask(Routes.MAIN, Map.of()).get(ShardFields.MISSING) instanceof List<?> lagging)
+            Map<String, Object> ofMain = shards.ask(Routes.MAIN, Map.of());
+            parts.add(ofMain);
+            if (ofMain.get(ShardFields.MISSING) instanceof List<?> lagging)
                 lagging.forEach(shard -> missing.add(shard.toString()));
         } catch (AdminException e) {
             // main refuses a wildcard of which it has no open circuit
@@ -231,8 +235,7 @@ final class ShardedChanges {
                 throw partly(closed, e, "");
         }
         Map<String, Object> outcome = Json.tree(Outcome.of(DestinationOperations.describeClosedCircuits(address)));
-        return addWarnings(
-                ShardRouter.withLagging(outcome, missing), closed.results().values());
+        return addWarnings(ShardRouter.withLagging(outcome, missing), parts);
     }
 
     /** A shard without a leader has neither a circuit nor a consumer's pause. */

@@ -15,6 +15,7 @@ import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.broker.settings.SubscriptionKey;
 import org.larchmq.routing.Routes;
 import org.larchmq.server.config.SettingPatterns;
@@ -140,11 +141,17 @@ final class SubscriptionSettings {
     /** Only main has the setting, whereas each shard has its own circuit, and the pause that a consumer has asked for. */
     private static Outcome resume(Call call) {
         call.change(changes -> changes.release(call.get(TOPIC).name(), key(call)));
-        boolean isTopicPaused = ShardCall.of(call).isMain() && setPaused(call, false);
-        return Outcome.of("Resumed " + describe(call)
-                + (isTopicPaused
-                        ? ", but its topic is paused too; run: larchmq destination resume '" + call.get(TOPIC) + "'"
-                        : ""));
+        if (!ShardCall.of(call).isMain()) return Outcome.of("Resumed " + describe(call));
+        Address topic = call.get(TOPIC);
+        String topicPause = setPaused(call, false)
+                ? ", but its topic is paused too; run: larchmq destination resume '" + topic + "'"
+                : "";
+        String unset = "subscription unset " + ShellArguments.quote(topic.toString()) + " "
+                + ShellArguments.quote(call.get(NAME)) + " paused"
+                + (call.get(CLIENT).isEmpty() ? "" : " --client " + ShellArguments.quote(call.get(CLIENT)));
+        return Outcome.of("Resumed " + describe(call) + topicPause)
+                .withWarnings(DestinationOperations.warningsForExemption(
+                        call, topic, storedName(call, DestinationSettings.PAUSED.name()), unset));
     }
 
     private static boolean setPaused(Call call, boolean isPaused) {

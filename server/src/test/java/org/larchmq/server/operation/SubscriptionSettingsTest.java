@@ -130,6 +130,24 @@ class SubscriptionSettingsTest {
         assertThat(run("destination settings")).doesNotContain("ledger");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            topic://depot.> paused                     | destination resume topic://depot.eu  | depot.eu | picker
+            topic://yard.> subscriptions.crane.paused  | subscription resume yard.eu crane    | yard.eu  | crane
+            """)
+    void resumeUnderAPausedPatternNamesTheCommandThatEndsTheExemption(
+            String rule, String resume, String topic, String name) throws IOException {
+        run("subscription create " + topic + " " + name);
+        assertThat(run(resume)).doesNotContain("unset");
+        run("destination set " + rule + " true");
+
+        String remedy = run(resume).replaceFirst("(?s).*run: larchmq ", "");
+
+        assertThat(isPaused(name)).isEqualTo(false);
+        run(remedy.replace("'", "").strip());
+        assertThat(isPaused(name)).isEqualTo(true);
+    }
+
     @Test
     void deletingASubscriptionNamesTheSettingsThatStay() {
         run("subscription create prices sms");
