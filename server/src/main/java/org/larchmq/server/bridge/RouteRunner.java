@@ -287,7 +287,9 @@ final class RouteRunner implements Runnable {
             } catch (Target.UnavailableException e) {
                 lostConnections = e.hasLostConnection ? lostConnections + 1 : 0;
                 boolean isSuspect = !route.isInbound() && entry.bytes() >= SUSPECT_BYTES;
-                if (isSuspect && lostConnections >= MAX_ATTEMPTS && route.rejected() != null)
+                // Only here is the message known: a client that sends asynchronously reports the size in a later call.
+                if (Vendors.isFrameTooLarge(e) && route.rejected() != null) entry.reject(Failures.describe(e));
+                else if (isSuspect && lostConnections >= MAX_ATTEMPTS && route.rejected() != null)
                     entry.reject("it ends each connection, perhaps because its headers are too large: "
                             + Failures.describe(e));
                 else

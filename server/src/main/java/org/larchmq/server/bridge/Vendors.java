@@ -27,6 +27,7 @@ final class Vendors {
     private static final String ARTEMIS_MESSAGE = "org.apache.activemq.artemis.jms.client.ActiveMQMessage";
 
     private static final Pattern CLASSIC_BAD_SCHEME = Pattern.compile("Transport (scheme|not scheme)");
+    private static final Pattern CLASSIC_LARGE_FRAME = Pattern.compile("Frame size of .* larger than max allowed");
 
     /** These describe one delivery or the source's storage, and would mislead a consumer or a broker on the other side. */
     private static final Set<String> SOURCE_PROPERTIES = Set.of(
@@ -152,6 +153,11 @@ final class Vendors {
     /** Classic's client has no exception type for a header above 64 KiB. */
     static boolean isHeaderTooLong(Exception failure) {
         return Failures.describe(failure).contains("too long to encode");
+    }
+
+    /** Classic's client refuses a message above the negotiated {@code maxFrameSize}, and can keep its connection. */
+    static boolean isFrameTooLarge(Exception failure) {
+        return CLASSIC_LARGE_FRAME.matcher(Failures.describe(failure)).find();
     }
 
     /** Whether a message of none of the five body types has a body all the same. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -540,6 +541,34 @@ class BridgeTest {
     }
 
     @Test
+    void aMessageAboveClassicsFrameSizeIsRejected() throws Exception {
+        here.createProducer().send(queue, "a").send(queue, new byte[2000]).send(queue, "b");
+        atRemote.always("createBytesMessage", BridgeTest::exceedFrameSize);
+
+        Bridge bridge = start(new BridgeConfig.Route(false, Address.parse(name), Address.parse(name + ".rejected")));
+
+        awaitStatus(bridge, status -> status.moved() == 2 && status.rejected() == 1);
+        assertThat(texts(there)).containsExactly("a", "b");
+        assertThat(here.createConsumer(here.createQueue(name + ".rejected"))
+                        .receiveBody(byte[].class, PATIENCE.toMillis()))
+                .hasSize(2000);
+    }
+
+    @Test
+    void withoutARejectedQueueAMessageWaitsForALargerFrameSize() throws Exception {
+        here.createProducer().send(queue, new byte[2000]);
+        var fits = new AtomicBoolean();
+        atRemote.always("createBytesMessage", original -> fits.get() ? original.call() : exceedFrameSize(original));
+        Bridge bridge = start(new BridgeConfig.Route(false, Address.parse(name), null));
+        awaitStatus(bridge, status -> status.reason().matches(".*Frame size.*Remedy.*"));
+        assertThat(local.unsettled(name)).isEqualTo(1);
+
+        fits.set(true);
+
+        awaitStatus(bridge, status -> status.moved() == 1 && status.rejected() == 0);
+    }
+
+    @Test
     void withoutARejectedQueueTheRouteStopsAtTheMessage() throws Exception {
         Message object = there.createObjectMessage(new UUID(1, 2));
         there.createProducer().send(queue, "a").send(queue, object).send(queue, "b");
@@ -785,6 +814,11 @@ class BridgeTest {
 
     private static Object fail(Callable<Object> skipped) throws JMSException {
         throw new JMSException("connection lost");
+    }
+
+    /** Fails as the client of Classic 6.4.1 does, which keeps its connection. */
+    private static Object exceedFrameSize(Callable<Object> skipped) throws JMSException {
+        throw new JMSException("Frame size of 2 KB is larger than max allowed 1 KB", "41300");
     }
 
     private static ConnectionFactory factory(AdministeredBroker broker) {
