@@ -203,7 +203,7 @@ final class ShardedChanges {
 
     /** A pause has no dry run, so the other shards check the equivalent setting, which the caller may not be allowed to set. */
     static Map<String, Object> pause(ShardCall shards) {
-        shards.other("destination show", shards.call().arguments()).askHolders().any();
+        showExisting(shards);
         Map<String, Object> outcome = shards.ask(Routes.MAIN, Map.of());
         Address address = shards.destination().orElseThrow();
         if (!address.isTopic()) return outcome;
@@ -211,11 +211,32 @@ final class ShardedChanges {
         return withWarningsOfOthers(outcome, shards.other("destination set", setting, ShardCall.BROKER));
     }
 
-    /** Main ends the pause, and the other holders close their circuits and end their consumers' pauses. */
-    static Map<String, Object> resume(ShardCall shards) {
+    /** Throws unless the destination exists on one of its shards. A dormant topic exists, but has no results. */
+    private static ShardAnswers showExisting(ShardCall shards) {
         ShardAnswers shown =
                 shards.other("destination show", shards.call().arguments()).askHolders();
-        shown.any();
+        try {
+            shown.any();
+        } catch (AdminException e) {
+            if (e.error() != AdminError.NOT_FOUND || !isDormant(shards)) throw e;
+        }
+        return shown;
+    }
+
+    /** For a name that no shard can show. The dry run of a deletion finds a dormant topic, also on a shard of an earlier release. */
+    private static boolean isDormant(ShardCall shards) {
+        Address address = shards.destination().orElseThrow();
+        Map<String, Object> dryRun = Map.of("destination", address.toString(), Parameter.DRY_RUN.name(), true);
+        return address.isTopic()
+                && !shards.other("destination delete", dryRun, ShardCall.BROKER)
+                        .askHolders()
+                        .results()
+                        .isEmpty();
+    }
+
+    /** Main ends the pause, and the other holders close their circuits and end their consumers' pauses. */
+    static Map<String, Object> resume(ShardCall shards) {
+        ShardAnswers shown = showExisting(shards);
         List<String> others = shown.results().keySet().stream()
                 .filter(shard -> !shard.equals(Routes.MAIN))
                 .toList();
