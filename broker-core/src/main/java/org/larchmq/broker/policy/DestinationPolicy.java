@@ -340,7 +340,7 @@ public final class DestinationPolicy {
                     .map(each -> prefix + "the value '" + each.text + "' is " + each.origin + ". Unset that first")
                     .findFirst();
         }
-        if (ForwardingRules.SETTINGS.contains(setting) && !value.equals(List.of()) && takesNoSends(pattern))
+        if (forwards(setting, text) && pattern.isTopic() && GroupTopicNames.isGroupTopic(pattern.name()))
             return Optional.of(prefix
                     + "only new messages are forwarded, from the destination that their producer names. Set it there");
         if (pattern.isTopic()) return Optional.empty();
@@ -376,9 +376,29 @@ public final class DestinationPolicy {
         return setting.name() + "=" + text + " has no effect on " + pattern + ": ";
     }
 
-    private boolean takesNoSends(DestinationPattern pattern) {
-        if (pattern.isTopic()) return GroupTopicNames.isGroupTopic(pattern.name());
-        return isDeadLetterQueue(pattern.name());
+    private static boolean forwards(DestinationSetting<?> setting, String text) {
+        return ForwardingRules.SETTINGS.contains(setting) && !setting.read(text).equals(List.of());
+    }
+
+    /** Returns why a value takes effect, but not for the messages that it is probably meant for. */
+    Optional<String> whyMisleading(DestinationPattern pattern, DestinationSetting<?> setting, String text) {
+        if (!forwards(setting, text) || pattern.isTopic() || !isDeadLetterQueue(pattern.name()))
+            return Optional.empty();
+        return Optional.of(setting.name() + "=" + text + " does not apply to the dead letters and expired messages of "
+                + pattern
+                + ": only new messages are forwarded, which producers send to that queue directly. To send the"
+                + " others elsewhere, change redelivery.deadLetterQueue or expiry.queue");
+    }
+
+    /** Describes the configured and stored rules that are {@link #whyMisleading misleading}. They stay in effect. */
+    public List<String> misleadingRules() {
+        List<String> found = new ArrayList<>();
+        for (DestinationRules rules : List.of(configured.rules(), DestinationRules.parse(runTime.values()))) {
+            rules.values()
+                    .forEach((pattern, values) -> values.forEach((setting, text) ->
+                            whyMisleading(pattern, setting, text).ifPresent(found::add)));
+        }
+        return found;
     }
 
     private boolean isOwnDeadLetterQueue(String queue) {

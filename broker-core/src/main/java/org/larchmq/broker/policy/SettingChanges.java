@@ -114,6 +114,7 @@ public final class SettingChanges {
         String canonical = setting.canonical(value);
         MisreadNames.refusal(setting, value)
                 .or(() -> policy.whyIneffective(DestinationPattern.parse(pattern), setting, value))
+                .or(() -> policy.whyMisleading(DestinationPattern.parse(pattern), setting, value))
                 .ifPresent(why -> {
                     throw new IllegalArgumentException(why);
                 });

@@ -490,8 +490,9 @@ public final class Shard {
         backlogs.begin();
         for (String rule : destinationPolicy.ineffectiveRules())
             LOG.warn("LMQ230 A destination rule is ignored: {}", rule);
-        for (String value : destinationPolicy.misreadNames())
-            LOG.warn("LMQ292 A destination setting may not mean what you intend: {}", value);
+        for (String value : Stream.concat(
+                        destinationPolicy.misreadNames().stream(), destinationPolicy.misleadingRules().stream())
+                .toList()) LOG.warn("LMQ292 A destination setting may not mean what you intend: {}", value);
         for (String conflict : ownership.move() == null ? placementConflicts() : List.<String>of())
             LOG.warn("LMQ257 A destination setting conflicts with a placement or another setting: {}", conflict);
         if (destinationPolicy.isSet(DestinationSettings.LAST_VALUE_KEY)) {

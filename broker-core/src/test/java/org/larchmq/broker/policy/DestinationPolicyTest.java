@@ -117,6 +117,20 @@ class DestinationPolicyTest {
     }
 
     @Test
+    void aForwardingRuleOfADeadLetterQueueIsNotReportedAsIgnored() {
+        DestinationRules rules =
+                DestinationRules.NONE.with("queue://DLQ", DestinationSettings.COPY_TO, "queue://audit");
+        var forwarding =
+                new DestinationPolicy(new BrokerSettings.Destinations(true, Map.of(), rules), shard.state.settings());
+
+        assertThat(forwarding.ineffectiveRules()).isEmpty();
+        assertThat(forwarding.misleadingRules())
+                .singleElement()
+                .asString()
+                .contains("does not apply to the dead letters", "directly");
+    }
+
+    @Test
     void aConfiguredNameThatLooksLikeAKeywordKeepsItsMeaningAndIsReported() {
         var configured = new BrokerSettings.Destinations(
                 true,
