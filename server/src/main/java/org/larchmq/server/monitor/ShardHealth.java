@@ -98,16 +98,23 @@ public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pendin
         return shards.stream().filter(each -> each.leader().isEmpty()).count();
     }
 
+    /** The next step for a shard that waits to be accepted. Empty for any other, and if the waiting store is only a copy of a running one. */
+    public static Optional<String> replacementRemedy(ShardStatus shard) {
+        String name = shard.shard().name();
+        // a recreated main reports itself as the leader
+        boolean isCopy = shard.leader().isPresent() && !name.equals(ShardInfo.MAIN);
+        if (!shard.awaitsReplacement() || isCopy) return Optional.empty();
+        return Optional.of("run 'larchmq shard replace " + name
+                + "' on a broker of shard 'main', or after a promotion, repeat 'larchmq site promote'");
+    }
+
     /** Completes "the shard"; empty if it has none. */
     public static String problem(ShardStatus shard) {
-        // a recreated main reports itself as the leader
-        if (shard.awaitsReplacement()
-                && shard.leader().isPresent()
-                && !shard.shard().name().equals(ShardInfo.MAIN))
-            return "is running, and so is a restored copy of it; stop the copy unless it is meant to take over";
         if (shard.awaitsReplacement())
-            return "was restored, and waits for 'larchmq shard replace "
-                    + shard.shard().name() + "', or was promoted, and waits for 'larchmq site promote'";
+            return replacementRemedy(shard)
+                    .map(remedy -> "was restored or promoted, and waits to be accepted: " + remedy)
+                    .orElse(
+                            "is running, and so is a restored copy of it; stop the copy unless it is meant to take over");
         if (shard.leader().isEmpty()) return "has no reachable leader";
         return shard.differingSettings().isEmpty()
                 ? ""

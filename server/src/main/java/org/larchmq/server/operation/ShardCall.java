@@ -21,6 +21,7 @@ import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Node;
+import org.larchmq.server.monitor.ShardHealth;
 
 /** Runs the parts of one call on shards. Each shard authorizes and audits its part. Used on a leader, by the caller's thread. */
 @NullMarked
@@ -67,12 +68,11 @@ record ShardCall(Call call, Routes routes) {
     /** The next step if a shard does not answer because it, or this one, is restored and not yet accepted. Main comes first. */
     Optional<String> replacementRemedy(String silentShard) {
         return Node.await(inspection().shards()).stream()
-                .filter(each -> each.awaitsReplacement() && each.leader().isEmpty())
-                .map(each -> each.shard().name())
-                .filter(name -> name.equals(silentShard) || name.equals(self()))
+                .filter(each ->
+                        List.of(silentShard, self()).contains(each.shard().name()))
+                .flatMap(each -> ShardHealth.replacementRemedy(each).stream())
                 .findFirst()
-                .map(name -> "to accept the restored shard, run 'larchmq shard replace " + name
-                        + "' on a broker of shard 'main', or after a promotion, repeat 'larchmq site promote'");
+                .map(remedy -> "to accept the restored shard, " + remedy);
     }
 
     /** Whether the operation works on destinations. If the call names none, it covers all. */

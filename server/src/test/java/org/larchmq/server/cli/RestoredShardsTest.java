@@ -92,6 +92,36 @@ class RestoredShardsTest {
         }
     }
 
+    /** The returning shard knows only the first replacement of main, so the second one has to be repeated. */
+    @Test
+    void theCheckNamesTheReplacementOfMainInsteadOfTheRemovalOfARunningShard() throws Exception {
+        AdministeredBroker original = AdministeredBroker.leader(directory.resolve("main"));
+        try (var b = original.shard("b", directory.resolve("b"))) {
+            try (original) {
+                fillAndBackUp(original);
+                run(original, "backup " + directory.resolve("copy"));
+            }
+            try (var first = b.prepareShard("main", directory.resolve("copy")).start()) {
+                eventually(() -> run(first, "shard replace main"));
+                eventually(() -> run(b, "check shards"));
+            }
+        }
+        try (var main = restore("test", "main")) {
+            eventually(() -> run(main, "shard replace main --force"));
+            try (var b = main.prepareShard("b", directory.resolve("b")).start()) {
+                eventually(
+                        () -> assertThat(main.larchmq("shard", "list").out()).contains("larchmq shard replace main"));
+
+                assertThat(main.larchmq("check", "shards").out())
+                        .contains("larchmq shard replace main")
+                        .doesNotContain("start shard", "shard remove");
+                eventually(() -> run(main, "shard replace main"));
+                eventually(() -> run(main, "check shards"));
+                eventually(() -> run(b, "check shards"));
+            }
+        }
+    }
+
     private void fillAndBackUp(AdministeredBroker main) throws Exception {
         eventually(() -> run(main, "check shards"));
         run(main, "placement set t --shards b");
