@@ -242,7 +242,7 @@ store:
   # checkpointLog: 128MiB
 
   ## Maximum bytes per second of the background scrub, which checks the store for corruption after
-  ## startup. In a cluster, it checks the log repeatedly. 0 disables it.
+  ## startup, and then checks the log repeatedly. 0 disables it.
   # scrubRate: 128MiB
 
   ## Total size of the messages retained for replay; the destinations that retain most are trimmed

@@ -72,7 +72,8 @@ public final class Broker implements AutoCloseable {
         @Override
         public void serves(ShardRuntime shard) {
             runtime = shard;
-            if (shard != null) startScrub(shard);
+            if (shard != null && storage instanceof Storage.OnDisk)
+                shard.scrub().start();
         }
 
         @Override
@@ -270,7 +271,7 @@ public final class Broker implements AutoCloseable {
         endpoint = newEndpoint();
         endpoint.serve(new Serving.Here(runtime.shard().door(), storeId, ClusterView.ALONE));
         if (!protocolPorts.isEmpty()) new ProtocolServer(endpoint, null, clients.protocolListeners()).start();
-        startScrub(runtime);
+        if (storage instanceof Storage.OnDisk) runtime.startPeriodicScrub();
     }
 
     private Endpoint newEndpoint() {
@@ -300,14 +301,6 @@ public final class Broker implements AutoCloseable {
                             warnings.look(shard.log(), used, settings.limits().memoryBudgetBytes());
                         },
                         1000);
-    }
-
-    private void startScrub(ShardRuntime of) {
-        if (!(storage instanceof Storage.OnDisk) || !of.scrub().isOn()) return;
-        Thread scrub = new Thread(of.scrub(), "larchmq-scrub");
-        scrub.setDaemon(true);
-        scrub.setPriority(Thread.MIN_PRIORITY);
-        scrub.start();
     }
 
     private static ExecutorService thread(String name) {

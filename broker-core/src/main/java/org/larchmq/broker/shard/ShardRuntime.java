@@ -70,9 +70,14 @@ public final class ShardRuntime implements AutoCloseable {
         return shard;
     }
 
-    /** Looks for damage beside the running shard; to be run once, on a thread of its own. */
+    /** Looks for damage beside the running shard. */
     public Scrub scrub() {
         return scrub;
+    }
+
+    /** Starts the periodic scrub of a standalone broker. A replica has one of its own, which outlasts its leadership. */
+    public void startPeriodicScrub() {
+        scrub.startRepeating(store.log()::scrubFlushed);
     }
 
     /**

@@ -1,10 +1,14 @@
 package org.larchmq.broker.upkeep;
 
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.RatePace;
@@ -16,21 +20,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads once, beside the running broker, what a start does not read: log entries before the checkpoint and queue pages that
+ * Reads, beside the running broker, what a start does not read: log entries before the checkpoint and queue pages that
  * are not in use. A flipped bit there would otherwise be met on the day when the entry is needed. What is damaged is
  * reported; other replicas mend the log, if there are any, and nothing else is done about it.
  *
- * <p>{@link #run} on a thread of its own; the others on any.
+ * <p>{@link #run} on a thread of its own, which {@link #start} and {@link #startRepeating} create; the others on any.
  */
 public final class Scrub implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
+    private static final long LEAST_REST_MILLIS = 30_000;
+    /** So that reading takes about a hundredth of the time, however long the log is. */
+    private static final int REST_PER_WORK = 100;
 
     private final RecoveredStore store;
     private final ShardLoop loop;
+    private final Clock clock;
     private final long rateBytes;
     private final RatePace pace;
     private final AtomicLong readBytes = new AtomicLong();
     private final AtomicLong damages = new AtomicLong();
+    /** Where the reported ranges begin that no replica repairs, and that every pass finds again. Shard thread only. */
+    private final NavigableSet<Long> unrepaired = new TreeSet<>();
+
     private volatile String stage;
     private volatile String failure = "";
     private Mender mender; // null for a broker that stands alone
@@ -40,6 +51,7 @@ public final class Scrub implements Runnable {
     public Scrub(RecoveredStore store, ShardLoop loop, Clock clock, long rateBytes) {
         this.store = store;
         this.loop = loop;
+        this.clock = clock;
         this.rateBytes = rateBytes;
         this.pace = new RatePace(Math.max(1, rateBytes), clock);
         this.stage = isOn() ? "waiting" : "off";
@@ -63,6 +75,47 @@ public final class Scrub implements Runnable {
 
     public boolean isOn() {
         return rateBytes > 0;
+    }
+
+    /** Reads the store once in the background, unless the scrub is off. */
+    public void start() {
+        if (isOn()) inBackground(this);
+    }
+
+    /**
+     * Like {@link #start}, and then checks the log periodically until {@link #stop}.
+     *
+     * @param nextPass selects the entries of each later pass; called on the shard's loop
+     */
+    public void startRepeating(Supplier<LogScrub> nextPass) {
+        if (isOn()) repeatAfter(this, nextPass);
+    }
+
+    private void repeatAfter(Runnable pass, Supplier<LogScrub> nextPass) {
+        inBackground(() -> {
+            long begunNanos = clock.nanoTime();
+            pass.run();
+            if (isStopped()) return;
+            long workMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begunNanos);
+            try {
+                loop.executeLater(
+                        () -> {
+                            LogScrub log = nextPass.get();
+                            repeatAfter(() -> runAgain(log), nextPass);
+                        },
+                        Math.max(LEAST_REST_MILLIS, REST_PER_WORK * workMillis));
+            } catch (RejectedExecutionException _) {
+                stage = "stopped";
+            }
+        });
+    }
+
+    private static void inBackground(Runnable pass) {
+        Thread.ofPlatform()
+                .name("larchmq-scrub")
+                .daemon()
+                .priority(Thread.MIN_PRIORITY)
+                .start(pass);
     }
 
     /** Returns when everything was read, or after {@link #stop}. */
@@ -112,8 +165,8 @@ public final class Scrub implements Runnable {
         return failure;
     }
 
-    /** Checks the log of a replica once more, on the calling thread, and says nothing unless it is damaged. */
-    public void runAgain(LogScrub log) {
+    /** Checks the log once more, on the calling thread, and says nothing unless it is damaged. */
+    void runAgain(LogScrub log) {
         pace.resume();
         try {
             log.run(counting(pace), fault -> loop.execute(() -> report(fault)));
@@ -124,7 +177,7 @@ public final class Scrub implements Runnable {
         }
     }
 
-    public boolean isStopped() {
+    boolean isStopped() {
         return stage.equals("stopped");
     }
 
@@ -161,8 +214,10 @@ public final class Scrub implements Runnable {
     }
 
     private void report(VerifyReport.Fault fault) {
-        damages.incrementAndGet();
         long from = fault.physicalOffset();
+        unrepaired.headSet(store.log().startOffset()).clear();
+        if (mender == null && !unrepaired.add(from)) return;
+        damages.incrementAndGet();
         long to = from + fault.bytes();
         if (mender != null) {
             LOG.warn(

@@ -83,6 +83,19 @@ class ScrubTest {
     }
 
     @Test
+    void corruptionThatIsNotRepairedIsReportedOnce() {
+        storeAndSettleHalf();
+        disk.flipBit(FIRST_SEGMENT, (places[7] + 70) * 8);
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        scrub(broker);
+        disk.flipBit(FIRST_SEGMENT, (places[5] + 70) * 8);
+        scrub(broker);
+
+        assertThat(said()).filteredOn(line -> line.startsWith("LMQ114")).hasSize(2);
+        assertThat(broker.runtime.scrub().damagedPlaces()).isEqualTo(2);
+    }
+
+    @Test
     void damageOfASettledMessageCostsNothingAndIsSaidSo() {
         storeAndSettleHalf();
         disk.flipBit(FIRST_SEGMENT, (places[1] + 70) * 8);

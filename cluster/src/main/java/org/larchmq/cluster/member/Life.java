@@ -115,7 +115,7 @@ final class Life implements QuorumDriver {
         checkpointer.keepForOthers(() -> log.keepFrom(quorum));
         this.proof = new ProofKeeper(store.log(), quorum::mark, beside, loop);
         proof.syncEverySecond(checkpoints::takeIfDue); // an idle follower applies nothing
-        this.damage = new DamageWatch(this, store, loop, store.scrub(settings.store(), loop, place.clock()));
+        this.damage = new DamageWatch(this, store, store.scrub(settings.store(), loop, place.clock()));
         log.onDamage((from, to) -> quorum.damaged(from, to, now.getAsLong()));
         damage.start();
         store.log().readAheadOn(place.files());

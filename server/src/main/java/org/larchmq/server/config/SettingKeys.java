@@ -205,7 +205,7 @@ public final class SettingKeys {
             SIZE,
             Store.DEFAULT.scrubRateBytes(),
             "Maximum bytes per second of the background scrub, which checks the store for corruption after"
-                    + " startup. In a cluster, it checks the log repeatedly. 0 disables it.");
+                    + " startup, and then checks the log repeatedly. 0 disables it.");
 
     static final SettingKey RETENTION_MAX = auto(
             "store.retentionMax",

@@ -89,6 +89,22 @@ class FollowerMetricsTest {
         }
     }
 
+    @Test
+    void aStandaloneBrokerFindsCorruptionThatAppearsAfterItsStart() throws Exception {
+        try (var broker = new AdministeredBroker(data.resolve("a")).start()) {
+            broker.call("destination create", "destination", "orders");
+            broker.call("message send", "destination", "orders", "text", "damaged-here");
+            assertThat(broker.get("/metrics").body()).contains("\nlarchmq_scrub_damaged_places 0");
+            overwrite(broker.data, "damaged-here");
+
+            await().atMost(Duration.ofSeconds(50))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() ->
+                            assertThat(broker.get("/metrics").body()).contains("\nlarchmq_scrub_damaged_places 1"));
+            assertThat(broker.larchmq("check", "disk").out()).contains("1 corrupt range");
+        }
+    }
+
     private static void overwrite(Path directory, String text) throws Exception {
         Path segment = directory.resolve("commitlog/00000000000000000000.log");
         int position = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(text);

@@ -172,6 +172,11 @@ public final class CommitLog implements AutoCloseable {
         return new LogScrub(files, recoveredEnd);
     }
 
+    /** Like {@link #scrub}, for what is flushed by now. Only for a log that is never truncated, unlike that of a replica. */
+    public LogScrub scrubFlushed() {
+        return new LogScrub(files, flushedOffset(), true);
+    }
+
     /** Where the last range ends that a repair has discarded and recovery has stepped over; 0 if there was none. */
     public long recoveredHoleEnd() {
         return recoveredHoleEnd;
