@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.administration.RestorePoints;
@@ -48,6 +49,14 @@ final class ArchiveListing {
                                     .getOrDefault(log.getKey(), log.getValue())
                                     .storeId()
                             == log.getValue().storeId());
+        }
+
+        /** Whether none of the shards that both have has begun a new full copy between them. */
+        boolean hasFullCopiesOf(Moment other) {
+            return plans.entrySet().stream()
+                    .allMatch(log -> other.plans
+                            .getOrDefault(log.getKey(), log.getValue())
+                            .hasFullCopyOf(log.getValue()));
         }
     }
 
@@ -131,6 +140,15 @@ final class ArchiveListing {
         return changes;
     }
 
+    /** Describes each range that cannot be checked against the one before it. Usually the backup has only fallen behind. */
+    List<String> newFullCopies() {
+        List<Range> ranges = ranges();
+        return IntStream.range(1, ranges.size())
+                .filter(i -> !ranges.get(i).latest.hasFullCopiesOf(ranges.get(i - 1).latest))
+                .mapToObj(i -> "range " + (i + 1) + " begins a new full copy, and may lack the end of range " + i)
+                .toList();
+    }
+
     private boolean isRewound(Moment earlier, Moment later) {
         return logs.entrySet().stream().anyMatch(log -> {
             RestorePlan before = earlier.plans.get(log.getKey());
@@ -162,8 +180,7 @@ final class ArchiveListing {
     }
 
     private boolean continues(Moment moment, Moment previous) {
-        return moment.hasStoresOf(previous)
-                && !isRewound(previous, moment)
+        return moment.hasFullCopiesOf(previous)
                 && moment.millis >= previous.millis
                 && moment.millis - previous.millis < MAX_POINT_GAP_MILLIS;
     }

@@ -103,6 +103,12 @@ final class RestoreCommand implements Callable<Integer> {
         listing.problems()
                 .forEach(problem ->
                         spec.commandLine().getErr().println("Other times may not be restorable: " + problem));
+        if (millis == NO_TIME && rangeNumber == null && !listing.newFullCopies().isEmpty())
+            spec.commandLine()
+                    .getErr()
+                    .println("Warning: " + newest(listing.newFullCopies())
+                            + ". If the broker lost log segments or started on a snapshot at that time, also restore the"
+                            + " earlier range with --range.");
         String contents = listing.hasAllShards()
                 ? "all shards as of their common point at " + time(moment.millis()) + ": "
                         + String.join(", ", moment.plans().keySet())

@@ -38,16 +38,23 @@ class RestoreCommandTest {
     private long endOffset;
     private long seconds;
     private long storeId = 1;
+    private long chainIds;
     private int restores;
 
     @BeforeEach
     void writeALog() {
-        data = new NioDisk(directory.resolve("data"));
+        writeLog("data", 1);
+    }
+
+    private void writeLog(String name, int entries) {
+        data = new NioDisk(directory.resolve(name));
         var sizes = new CommitLogSettings(4096, 8192, 1024, 0, 1024, 512, 1024, 4);
         try (CommitLog log = new CommitLog(data, LOG, sizes, Clock.system(), SegmentHead.NONE, Runnable::run)) {
             log.recover(0, (offset, size, type, epoch, millis, payload) -> {});
-            log.begin((byte) 1, 8, 0);
-            log.end();
+            for (int i = 0; i < entries; i++) {
+                log.begin((byte) 1, 8, 0);
+                log.end();
+            }
             endOffset = log.endOffset();
         }
     }
@@ -93,6 +100,35 @@ class RestoreCommandTest {
         assertThat(restore("latest", "--range=1").out()).contains(at(10));
     }
 
+    @Test
+    void theLatestTimeComesWithAWarningAfterALostLogHasGrownBack() throws IOException {
+        seconds = 10;
+        archiver("").pass();
+        writeLog("regrown", 2);
+        seconds = 20;
+        archiver("").pass();
+
+        Ran latest = restore("latest");
+        assertThat(latest.exitCode()).isZero();
+        assertThat(latest.out()).contains(at(20));
+        assertThat(latest.err()).contains("range 2", "may lack the end of range 1", "--range");
+        assertThat(restore("latest", "--range=1").out()).contains(at(10));
+        assertThat(restore("latest", "--range=2").out()).contains(at(20));
+    }
+
+    @Test
+    void aShardWhoseLostLogHasGrownBackEndsTheRangeOfCommonPoints() throws IOException {
+        Archiver main = archiver("main");
+        commonPoint(60, main, archiver("b"));
+        long endOfMain = endOffset;
+        writeLog("regrown", 1);
+        assertThat(endOffset).isEqualTo(endOfMain);
+        commonPoint(120, main, archiver("b"));
+
+        assertThat(restore("latest").err()).contains("may lack the end of range 1", "--range");
+        assertThat(restore("latest", "--range=1").out()).contains("common point at " + at(60));
+    }
+
     private void commonPoint(long time, Archiver... shards) throws IOException {
         seconds = time;
         for (Archiver shard : shards) {
@@ -133,6 +169,10 @@ class RestoreCommandTest {
         };
         Disk archive = new NioDisk(directory.resolve("archive").resolve(shard));
         return new Archiver(
-                archive, source, new ArchiveSettings(60_000, RestorePoints.COMMAND_TYPE), Clock.system(), () -> 1);
+                archive,
+                source,
+                new ArchiveSettings(60_000, RestorePoints.COMMAND_TYPE),
+                Clock.system(),
+                () -> ++chainIds);
     }
 }

@@ -51,6 +51,11 @@ public final class RestorePlan {
         return chain.chainId();
     }
 
+    /** Whether both stem from one full copy. Only then is the later log known to have all entries of the earlier one. */
+    public boolean hasFullCopyOf(RestorePlan other) {
+        return chainId() == other.chainId();
+    }
+
     public long millis() {
         return millis;
     }
