@@ -14,6 +14,7 @@ import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.migration.QueueCopier;
 import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.SingleShardQueues;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.policy.SettingChanges;
@@ -262,6 +263,13 @@ public final class Changes {
     public CompletableFuture<String> checkSetting(String pattern, String name, String value) {
         SettingChanges settings = rooms.settings();
         return committed(() -> describeLoss(pattern, List.of(name), settings.check(pattern, name, value)));
+    }
+
+    /** Describes the dead-letter and expiry queues for which a valid setting would not hold across shards. */
+    public List<String> warningsForDeadLetterQueues(String pattern, String name, String value) {
+        var queues = new SingleShardQueues(rooms.settings().policy());
+        return rooms.settings()
+                .addedFindings(pattern, List.of(name), value, () -> queues.coveredDeadLetterQueues(ownership.routes()));
     }
 
     /** Like {@link #checkSetting}, for {@link #unset}. */

@@ -12,6 +12,7 @@ import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -55,6 +56,25 @@ public final class SingleShardQueues {
                             != DestinationSettings.NO_LIMIT)
                 found.add(pattern
                         + " is placed by key, so deleteUnusedAfter never deletes it; use 'larchmq destination delete'");
+        }
+        return found;
+    }
+
+    /**
+     * Describes the dead-letter and expiry queues that get such a mode from a pattern, each with its remedy. These are no
+     * {@link #conflicts}, because the pattern holds for its other queues.
+     */
+    public List<String> coveredDeadLetterQueues(Routes routes) {
+        if (!routes.isSharded()) return List.of();
+        List<String> found = new ArrayList<>();
+        for (String name : new TreeSet<>(policy.deadLetterQueues())) {
+            for (DestinationSetting<?> mode : modesOfQueue(name)) {
+                if (policy.patternsWith(mode).stream().anyMatch(rule -> rule.isExact() && rule.matches(false, name)))
+                    continue;
+                found.add("every shard applies " + mode + " to its own part of the dead-letter or expiry queue '" + name
+                        + "'; to exempt that queue, run: larchmq destination set "
+                        + ShellArguments.quote("queue://" + name) + " " + mode + " " + mode.defaultText());
+            }
         }
         return found;
     }
@@ -119,11 +139,18 @@ public final class SingleShardQueues {
         return table.by() == SlotTable.By.KEY && table.shards().size() > 1;
     }
 
-    private Optional<String> describe(String name) {
-        if (policy.of(false, name, DestinationSettings.EXCLUSIVE))
-            return Optional.of(describe(false, name, DestinationSettings.EXCLUSIVE));
+    /** Returns the settings for which a queue needs a single shard. */
+    private List<DestinationSetting<?>> modesOfQueue(String name) {
+        List<DestinationSetting<?>> modes = new ArrayList<>();
+        if (policy.of(false, name, DestinationSettings.EXCLUSIVE)) modes.add(DestinationSettings.EXCLUSIVE);
         if (policy.of(false, name, DestinationSettings.LAST_VALUE_KEY).isPresent())
-            return Optional.of(describe(false, name, DestinationSettings.LAST_VALUE_KEY));
+            modes.add(DestinationSettings.LAST_VALUE_KEY);
+        return modes;
+    }
+
+    private Optional<String> describe(String name) {
+        List<DestinationSetting<?>> modes = modesOfQueue(name);
+        if (!modes.isEmpty()) return Optional.of(describe(false, name, modes.getFirst()));
         return policy.of(true, name, DestinationSettings.EXCLUSIVE)
                 ? Optional.of(describe(true, name, DestinationSettings.EXCLUSIVE))
                 : Optional.empty();

@@ -140,10 +140,16 @@ public final class SettingChanges {
     }
 
     private void checkPlacement(String pattern, List<String> names, String value) {
-        if (names.stream().map(SettingChanges::baseName).noneMatch(DEPEND_ON_PLACEMENT::contains)) return;
-        List<String> added = new ArrayList<>(policy.supposing(pattern, valuesAfter(pattern, names, value), conflicts));
-        if (!added.isEmpty()) added.removeAll(conflicts.get());
+        List<String> added = addedFindings(pattern, names, value, conflicts);
         if (!added.isEmpty()) throw new IllegalArgumentException(added.get(0));
+    }
+
+    /** Returns what a check of the placement would find after a valid change, but does not find now. */
+    public List<String> addedFindings(String pattern, List<String> names, String value, Supplier<List<String>> check) {
+        if (names.stream().map(SettingChanges::baseName).noneMatch(DEPEND_ON_PLACEMENT::contains)) return List.of();
+        List<String> added = new ArrayList<>(policy.supposing(pattern, valuesAfter(pattern, names, value), check));
+        if (!added.isEmpty()) added.removeAll(check.get());
+        return added;
     }
 
     private static String baseName(String name) {

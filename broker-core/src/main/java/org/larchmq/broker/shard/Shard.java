@@ -1,5 +1,6 @@
 package org.larchmq.broker.shard;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.function.Consumer;
@@ -493,7 +494,10 @@ public final class Shard {
         for (String value : Stream.concat(
                         destinationPolicy.misreadNames().stream(), destinationPolicy.misleadingRules().stream())
                 .toList()) LOG.warn("LMQ292 A destination setting may not mean what you intend: {}", value);
-        for (String conflict : ownership.move() == null ? placementConflicts() : List.<String>of())
+        List<String> conflicts =
+                new ArrayList<>(new SingleShardQueues(destinationPolicy).coveredDeadLetterQueues(ownership.routes()));
+        if (ownership.move() == null) conflicts.addAll(placementConflicts());
+        for (String conflict : conflicts)
             LOG.warn("LMQ257 A destination setting conflicts with a placement or another setting: {}", conflict);
         if (destinationPolicy.isSet(DestinationSettings.LAST_VALUE_KEY)) {
             delivery.queueModes().applyToAll();

@@ -328,6 +328,8 @@ public final class DestinationOperations {
         SpellingHints.refuseFilter(String.valueOf(call.arguments().get(PATTERN.name())));
         String pattern = SettingPatterns.check(call.get(PATTERN).toString());
         String loss = call.change(changes -> changes.checkSetting(pattern, call.get(SETTING), call.get(VALUE)));
+        List<String> spread = call.read(
+                shard -> shard.changes().warningsForDeadLetterQueues(pattern, call.get(SETTING), call.get(VALUE)));
         if (!call.isDryRun()) call.change(changes -> changes.set(pattern, call.get(SETTING), call.get(VALUE)));
         String what = call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE)
                 + (loss.isEmpty() ? "" : "; " + loss)
@@ -336,7 +338,8 @@ public final class DestinationOperations {
                 + warningForTargets(call.get(SETTING), call.get(VALUE));
         return call.outcome("set", "Set", what, 0)
                 .withWarnings(warningsForSubscribers(call, call.get(PATTERN), call.get(SETTING)))
-                .withWarnings(warningsForPlainName(call));
+                .withWarnings(warningsForPlainName(call))
+                .withWarnings(spread);
     }
 
     private static Outcome unset(Call call) {

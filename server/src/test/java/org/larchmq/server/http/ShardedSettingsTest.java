@@ -39,6 +39,24 @@ class ShardedSettingsTest {
         }
     }
 
+    @Test
+    void aPatternThatCoversADeadLetterQueueComesWithARemedy(@TempDir Path directory) throws Exception {
+        try (var main = AdministeredBroker.leader(directory.resolve("main"));
+                var b = main.shard("b", directory.resolve("b"))) {
+            eventually(() -> run(b, "check shards"));
+
+            assertThat(run(b, "destination set queue://* consumers.exclusive true --dry-run"))
+                    .containsOnlyOnce("larchmq destination set 'queue://DLQ' consumers.exclusive false");
+            assertThat(run(main, "destination set queue://# lastValue.key isin --dry-run"))
+                    .contains("larchmq destination set 'queue://DLQ' lastValue.key none");
+            run(main, "destination set queue://DLQ consumers.exclusive false");
+            assertThat(run(b, "destination set queue://* consumers.exclusive true"))
+                    .doesNotContain("every shard");
+            assertThat(run(b, "destination set queue://orders.eu expiry.queue late"))
+                    .containsOnlyOnce("larchmq destination set 'queue://late' consumers.exclusive false");
+        }
+    }
+
     private static String run(AdministeredBroker broker, String command) {
         Ran ran = broker.larchmq(command.split(" "));
         assertThat(ran.exitCode()).as("%s: %s", command, ran).isZero();
