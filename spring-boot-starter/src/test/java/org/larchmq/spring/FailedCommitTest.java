@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.embedded.EmbeddedLarchMQ;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.core.JmsTemplate;
@@ -57,13 +59,36 @@ class FailedCommitTest {
                         new JmsTransactionManager(context.getBean(ConnectionFactory.class))));
     }
 
-    @Test
-    void lazyManagerIsTheRemedyWithoutTheStarter() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void transactionsThatSendNothingCommitWithoutTheStarter(boolean isLazy) {
         var cache = new CachingConnectionFactory(new LarchConnectionFactory(url));
         try {
             var manager = new JmsTransactionManager(cache);
-            manager.setLazyResourceRetrieval(true);
+            manager.setLazyResourceRetrieval(isLazy);
             assertNextTransactionCommits(manager);
+        } finally {
+            cache.destroy();
+        }
+    }
+
+    @Test
+    void withoutTheStarterOnlyTheApplicationsOwnCommitIsToldAgain() throws JMSException {
+        var cache = new CachingConnectionFactory(new LarchConnectionFactory(url));
+        var jms = new JmsTemplate(cache);
+        try (TestDatabase database = new TestDatabase(TestDatabase.Product.H2);
+                Connection connection = cache.createConnection()) {
+            try (Session session = connection.createSession(Session.SESSION_TRANSACTED)) {
+                session.createProducer(session.createQueue("orders")).send(session.createTextMessage("order"));
+                losesReplies = true;
+                assertThatThrownBy(session::commit).hasMessageContaining(UNKNOWN);
+                awaitReconnect(jms);
+                assertThatThrownBy(session::commit).hasMessageContaining(UNKNOWN);
+            }
+
+            jms.setSessionTransacted(true); // Spring commits this session after the database
+            new TransactionTemplate(new DataSourceTransactionManager(database.pool))
+                    .executeWithoutResult(status -> jms.execute(Session::getTransacted));
         } finally {
             cache.destroy();
         }

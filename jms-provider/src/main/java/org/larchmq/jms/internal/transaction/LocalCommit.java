@@ -45,10 +45,11 @@ public final class LocalCommit {
      * outcome is still unknown.
      */
     public void commitOrRollBack(List<Transaction> all) throws JMSException {
-        if (unknownOutcome != null && all.stream().noneMatch(LocalCommit::hasNewWork))
+        if (unknownOutcome != null && all.stream().noneMatch(LocalCommit::hasNewWork) && !SpringCommits.isCaller())
             throw JmsErrors.again(unknownOutcome);
         unknownOutcome = null;
-        boolean isRepeated = isRollbackUnreported && all.stream().noneMatch(Transaction::hasWork);
+        boolean isRepeated =
+                isRollbackUnreported && all.stream().noneMatch(Transaction::hasWork) && !SpringCommits.isCaller();
         isRollbackUnreported = false;
         if (isRepeated) throw JmsErrors.rolledBack("its first commit() has failed");
         List<Transaction> used = all.size() == 1
