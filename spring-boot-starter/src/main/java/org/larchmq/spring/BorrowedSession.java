@@ -23,6 +23,7 @@ final class BorrowedSession implements InvocationHandler {
 
     private final Session cached;
     private boolean hasFailedCommit;
+    private boolean hasEndedTransaction;
 
     private BorrowedSession(Session cached) {
         this.cached = cached;
@@ -33,12 +34,27 @@ final class BorrowedSession implements InvocationHandler {
                 cached.getClass().getClassLoader(), ClassUtils.getAllInterfaces(cached), new BorrowedSession(cached));
     }
 
+    /** Returns the use that a session stands for; null if the session is not from the starter's cache. */
+    static @Nullable BorrowedSession behind(@Nullable Session session) {
+        return session != null
+                        && Proxy.isProxyClass(session.getClass())
+                        && Proxy.getInvocationHandler(session) instanceof BorrowedSession use
+                ? use
+                : null;
+    }
+
+    /** Whether this user has called commit or rollback. A transaction manager borrows a session for one transaction. */
+    boolean hasEndedTransaction() {
+        return hasEndedTransaction;
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality") // Spring's own proxy is equal only to itself too
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
         String name = method.getName();
         if (name.equals("equals")) return proxy == arguments[0];
         if (name.equals("close") && hasFailedCommit) rollBack();
+        hasEndedTransaction |= name.equals("commit") || name.equals("rollback");
         try {
             return method.invoke(cached, arguments);
         } catch (InvocationTargetException e) {

@@ -29,6 +29,7 @@ import org.springframework.jms.connection.ConnectionFactoryUtils;
 import org.springframework.jms.connection.JmsResourceHolder;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.JmsUtils;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
 
@@ -68,6 +69,17 @@ public class LarchTemplate {
     private static final String MAY_HAVE_ENDED =
             "LarchTemplate cannot tell whether the current transaction is still open, because it was entered from a callback"
                     + " after a commit or rollback. Declare each transaction manager as a bean.";
+
+    /**
+     * For a transaction without a scope that an afterCompletion callback has entered. If it has joined the ended one, Spring calls
+     * afterCommit but then reports an unknown outcome, and never commits the outbox row that a check-back would look for.
+     */
+    private static final TransactionSynchronization DECIDE_AFTER_COMMIT = new TransactionSynchronization() {
+        @Override
+        public void afterCommit() {
+            SpringTransactions.decideCommitted();
+        }
+    };
 
     private final JmsTemplate jms;
     private final @Nullable JdbcOutbox outbox;
@@ -137,6 +149,7 @@ public class LarchTemplate {
     public List<String> sendBatch(List<OutboundMessage> messages) {
         if (messages.isEmpty()) return List.of();
         if (isXa) return sendWithXa(messages);
+        TransactionScope.noteIfEnded(threadResource());
         if (!TransactionSynchronizationManager.isSynchronizationActive()) return sendUnsynchronized(messages);
         TransactionScope scope = TransactionScope.current();
         boolean isActive = TransactionSynchronizationManager.isActualTransactionActive();
@@ -153,6 +166,12 @@ public class LarchTemplate {
                 if (scope == null && hasUntrackedSession()) {
                     Assert.state(TransactionCallback.depth() == 0, MAY_HAVE_ENDED);
                     warnOfUntrackedDatabase(); // the usual nesting must keep working, and looks like the reverse
+                }
+                if (scope == null
+                        && !TransactionScope.isCompleting()
+                        && TransactionCallback.afterCompletion() != null) {
+                    warnOfUntrackedDatabase();
+                    TransactionSynchronizationManager.registerSynchronization(DECIDE_AFTER_COMMIT);
                 }
                 return sendWithOutbox(outbox, scope, messages);
             }
@@ -174,7 +193,20 @@ public class LarchTemplate {
     }
 
     private boolean hasUntrackedSession() {
-        return TransactionScope.isUntrackedSession(TransactionSynchronizationManager.getResource(connectionFactory()));
+        return TransactionScope.isUntrackedSession(threadResource());
+    }
+
+    /** Whether a manager that is not a bean has a session whose transaction is known to be open. */
+    private boolean hasOpenUntrackedSession() {
+        return TransactionScope.observedSession(threadResource()) != null;
+    }
+
+    private boolean maySessionHaveEnded() {
+        return hasUntrackedSession() && !hasOpenUntrackedSession();
+    }
+
+    private @Nullable Object threadResource() {
+        return TransactionSynchronizationManager.getResource(connectionFactory());
     }
 
     private void warnOfUntrackedDatabase() {
@@ -235,23 +267,24 @@ public class LarchTemplate {
 
     /**
      * Sends from a callback after a transaction whose manager is not a bean. The session of a JmsTransactionManager may be that
-     * transaction's, which Spring never commits again, so only a listener's own session is joined.
+     * transaction's, which Spring never commits again, so it is joined only if it is known to be open.
      */
     private List<String> sendAfterUntracked(TransactionCallback callback, List<OutboundMessage> messages) {
         boolean isAfterCommit = TransactionSynchronizationManager.isSynchronizationActive();
         JdbcOutbox database =
                 isAfterCommit && outbox != null && outbox.position() == Position.INNERMOST ? outbox : null;
         JmsResourceHolder transaction = jmsTransaction();
-        boolean joins = transaction != null && transaction.isFrozen() && !hasSessionOfManager();
+        boolean joins =
+                transaction != null && transaction.isFrozen() && (!hasSessionOfManager() || hasOpenUntrackedSession());
         if (callback.hasEnteredTransaction()) {
             // That transaction is new, or the committed one. The outbox and a listener's session deliver in both cases.
-            Assert.state(!hasUntrackedSession(), MAY_HAVE_ENDED);
+            Assert.state(!maySessionHaveEnded(), MAY_HAVE_ENDED);
             boolean isReadOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
             if (database != null && !isReadOnly && database.isTransactionOpen()) {
                 warnOfUntrackedDatabase();
                 return sendWithOutbox(database, null, messages);
             }
-            Assert.state(database != null || isReadOnly || joins, MAY_HAVE_ENDED);
+            Assert.state(database != null || isReadOnly || joins || hasJoinedEndedTransaction(), MAY_HAVE_ENDED);
         } else if (database != null) {
             SpringTransactions.decideCommitted(); // the transaction's own messages come first
         }
@@ -288,7 +321,7 @@ public class LarchTemplate {
 
     /** Any callback may be that of the session's own transaction, except that of a bean whose transaction has just ended. */
     private List<String> sendWithTemplate(List<OutboundMessage> messages) {
-        if (hasUntrackedSession())
+        if (maySessionHaveEnded())
             Assert.state(TransactionCallback.depth() <= (TransactionScope.isCompleting() ? 1 : 0), MAY_HAVE_ENDED);
         return Objects.requireNonNull(
                 jms.execute((Session session) -> publish(session, messages, this::sendInSession)));

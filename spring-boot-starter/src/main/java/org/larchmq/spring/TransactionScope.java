@@ -98,7 +98,25 @@ final class TransactionScope implements TransactionSynchronization, PriorityOrde
         return resource instanceof JmsResourceHolder holder
                 && holder.isSynchronizedWithTransaction()
                 && (holder.isFrozen() || holder.getClass() != JmsResourceHolder.class)
-                && !TRACKED_SESSIONS.contains(holder);
+                && !TRACKED_SESSIONS.contains(holder)
+                && !hasEnded(holder);
+    }
+
+    /**
+     * Returns the session of a JmsTransactionManager that is not a bean, if it can tell whether its transaction has ended; otherwise
+     * null. A lazy holder is not asked, because it would open a new session even after the end.
+     */
+    static @Nullable BorrowedSession observedSession(@Nullable Object resource) {
+        return resource instanceof JmsResourceHolder holder && holder.isFrozen() && isUntrackedSession(holder)
+                ? BorrowedSession.behind(holder.getSession())
+                : null;
+    }
+
+    /** Records the end of a transaction without a scope. Outside a callback, the application has committed the session itself. */
+    static void noteIfEnded(@Nullable Object resource) {
+        BorrowedSession session = observedSession(resource);
+        if (session != null && session.hasEndedTransaction() && TransactionCallback.depth() > 0)
+            ENDED_RESOURCES.add(resource);
     }
 
     /** Whether the thread runs the callbacks after a transaction that had a scope. */

@@ -544,6 +544,96 @@ class TransactionalSendTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void jmsTransactionInACallbackDecidesItsMessagesAlthoughTheManagerIsNotABean(
+            boolean isAfterCommit, boolean isManagerABean) {
+        runner.run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var manager = new JmsTransactionManager(context.getBean(ConnectionFactory.class));
+            manager.setTransactionSynchronization(JmsTransactionManager.SYNCHRONIZATION_ALWAYS);
+            if (isManagerABean) context.getAutowireCapableBeanFactory().initializeBean(manager, "jms");
+            var jms = new TransactionTemplate(manager);
+            var next = new TransactionTemplate(manager);
+            next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            Runnable callback = () -> {
+                next.executeWithoutResult(inner -> {
+                    larch.send("q", "rolled back");
+                    inner.setRollbackOnly();
+                });
+                next.executeWithoutResult(inner -> larch.send("q", "new"));
+                jms.executeWithoutResult(same -> larch.send("q", "joined"));
+            };
+
+            jms.executeWithoutResult(status -> {
+                if (isAfterCommit) afterCommit(callback);
+                else afterCompletion(callback);
+            });
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("new", "joined");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nestedCallbacksJoinAnEnclosingJmsTransactionWhoseManagerIsNotABean(boolean isDatabaseManagerABean) {
+        (isDatabaseManagerABean ? withManager(runner, "primary", transaction) : runner).run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var jms = new TransactionTemplate(new JmsTransactionManager(context.getBean(ConnectionFactory.class)));
+            var next = new TransactionTemplate(transaction.getTransactionManager());
+            next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+            for (String outcome : List.of("rolled back", "committed")) {
+                jms.executeWithoutResult(outer -> {
+                    transaction.executeWithoutResult(first -> afterCommit(() -> next.executeWithoutResult(second -> {
+                        afterCommit(() -> larch.send("q", outcome + " 1"));
+                        afterCompletion(() -> larch.send("q", outcome + " 2"));
+                    })));
+                    if (outcome.equals("rolled back")) outer.setRollbackOnly();
+                });
+            }
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("committed 1", "committed 2");
+        });
+    }
+
+    /** Only a session from the starter's cache shows the end of its transaction, and a lazy manager may have none yet. */
+    @ParameterizedTest
+    @CsvSource({
+        "spring.jms.cache.enabled=true, true",
+        "spring.jms.cache.enabled=false, false",
+        "larchmq.pool.enabled=true, false"
+    })
+    void sendIsRefusedIfAJmsTransactionMayHaveEnded(String reuse, boolean isLazy) {
+        runner.withPropertyValues(reuse).run(context -> {
+            var manager = new JmsTransactionManager(context.getBean(ConnectionFactory.class));
+            manager.setTransactionSynchronization(JmsTransactionManager.SYNCHRONIZATION_ALWAYS);
+            manager.setLazyResourceRetrieval(isLazy);
+            var jms = new TransactionTemplate(manager);
+
+            jms.executeWithoutResult(status -> afterCommit(
+                    () -> jms.executeWithoutResult(same -> assertRefused(context.getBean(LarchTemplate.class)))));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sendInATransactionThatJoinsAnEndedOneArrivesAlthoughTheManagerIsNotABean(boolean autoCommit) {
+        database.pool.setAutoCommit(autoCommit);
+        runner.run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+
+            for (String outcome : List.of("committed", "rolled back")) {
+                transaction.executeWithoutResult(status -> {
+                    afterCompletion(() -> transaction.executeWithoutResult(same -> larch.send("q", outcome)));
+                    if (outcome.equals("rolled back")) status.setRollbackOnly();
+                });
+            }
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("committed", "rolled back");
+        });
+    }
+
     private static void afterCompletion(Runnable callback) {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
