@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.net.Transport;
+import org.larchmq.jms.internal.net.WarningThrottle;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
@@ -35,6 +36,7 @@ public final class Link {
     private final boolean failsOver;
     private final int waitMillis;
     private final Clock clock;
+    private final WarningThrottle droppedNoteWarnings;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile Transport transport;
@@ -51,6 +53,12 @@ public final class Link {
         this.failsOver = failsOver;
         this.waitMillis = waitMillis;
         this.clock = clock;
+        droppedNoteWarnings = new WarningThrottle(clock);
+    }
+
+    /** Limits the warnings of all sessions about onReturn requests that have no effect. */
+    public WarningThrottle droppedNoteWarnings() {
+        return droppedNoteWarnings;
     }
 
     /** The clock of everything that belongs to the connection. */

@@ -16,6 +16,11 @@ public interface ReturnNotes {
      */
     record Note(long retryAfterMillis, String deadLetterReason, String cause) {
         public static final Note NOTHING = new Note(AS_SET, "", "");
+
+        /** Whether it asks for a delay or a dead letter. */
+        public boolean overridesRedelivery() {
+            return retryAfterMillis != AS_SET || !deadLetterReason.isEmpty();
+        }
     }
 
     /**

@@ -544,6 +544,11 @@ public final class ConsumerInbox implements ReturnNotes {
         return notes;
     }
 
+    /** Whether the application has asked for a delay or a dead letter for a message that it still holds. */
+    boolean hasRedeliveryRequests() {
+        return notes.overridesAnyHeld() || (current != null && notes.overridesRedelivery(current.sequence()));
+    }
+
     /** How many connections were lost before the last message was handed over. For the thread that has it. */
     public int handedAfter() {
         return handedAfter;

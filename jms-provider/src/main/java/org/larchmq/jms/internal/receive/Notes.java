@@ -3,7 +3,6 @@ package org.larchmq.jms.internal.receive;
 import java.util.HashMap;
 import java.util.Map;
 import org.larchmq.jms.internal.error.ApplicationFailures;
-import org.larchmq.jms.internal.message.ReturnNotes;
 import org.larchmq.jms.internal.message.ReturnNotes.Note;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Trail;
@@ -76,9 +75,13 @@ final class Notes {
 
     /** Whether the application has asked for a delay or a dead letter. */
     boolean overridesRedelivery(long sequence) {
-        Note note = bySequence.getOrDefault(sequence, Note.NOTHING);
-        return note.retryAfterMillis() != ReturnNotes.AS_SET
-                || !note.deadLetterReason().isEmpty();
+        return bySequence.getOrDefault(sequence, Note.NOTHING).overridesRedelivery();
+    }
+
+    /** Like {@link #overridesRedelivery}, for any of the held messages. */
+    boolean overridesAnyHeld() {
+        return !bySequence.isEmpty()
+                && bySequence.keySet().stream().anyMatch(each -> delivered.contains(each) && overridesRedelivery(each));
     }
 
     /** Forgets the note about a message, and returns its cause; empty for none. */

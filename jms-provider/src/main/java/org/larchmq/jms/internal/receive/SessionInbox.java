@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class SessionInbox implements UnitOfWork {
     private static final Logger LOG = LoggerFactory.getLogger(SessionInbox.class);
+    private static final String CONNECTION_LOST =
+            "the connection was lost. Remedy: repeat the call when the message is redelivered";
+    private static final String OLD_BROKER =
+            "a broker before release 0.6 does not apply it to a message whose XA branch is ended or suspended. Remedy: upgrade the broker";
 
     private final Binding binding;
     private final InboxLock lock;
@@ -104,8 +108,15 @@ public final class SessionInbox implements UnitOfWork {
             if (consumer.isSuperseded(afterReclaims, sequence)) return null;
             consumer.put(afterLosses, sequence, note);
             Transport to = binding.transport();
-            if (!consumer.mayBeInBranch(afterLosses, sequence) || to.end() != null || !takesBranchNotes(to))
+            if (consumer.isLost(afterLosses) || to.end() != null) {
+                if (note.overridesRedelivery()) warnOfDroppedNote(consumer, CONNECTION_LOST);
                 return null;
+            }
+            if (!consumer.mayBeInBranch(afterLosses, sequence)) return null;
+            if (!takesBranchNotes(to)) {
+                if (note.overridesRedelivery()) warnOfDroppedNote(consumer, OLD_BROKER);
+                return null;
+            }
             to.outbound()
                     .appendWithoutWaiting(
                             out -> Notes.encode(FrameType.BRANCH_NOTE, consumer.id(), sequence, note, out));
@@ -125,10 +136,31 @@ public final class SessionInbox implements UnitOfWork {
                 consumer.passToBranch();
                 if (!consumer.notes().isEmpty() && takesBranchNotes(to))
                     to.outbound().appendWithoutWaiting(out -> consumer.notes().encodeForBranch(consumer.id(), out));
+                else if (consumer.notes().overridesAnyHeld()) warnOfDroppedNote(consumer, OLD_BROKER);
             }
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Warns if the connection was lost while the application had asked for delays or dead letters. */
+    public void warnOfLostNotes() {
+        lock.lock();
+        try {
+            for (ConsumerInbox consumer : consumers)
+                if (consumer.hasRedeliveryRequests()) warnOfDroppedNote(consumer, CONNECTION_LOST);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void warnOfDroppedNote(ConsumerInbox consumer, String causeAndRemedy) {
+        if (!binding.link().droppedNoteWarnings().isDue()) return;
+        LOG.warn(
+                "LMQ627 The delay or dead letter that was requested for a message of {} (with onReturn, or a bean's redeliveryDelay"
+                        + " or maxDeliveries) has no effect, because {}",
+                consumer.destination(),
+                causeAndRemedy);
     }
 
     private static boolean takesBranchNotes(Transport transport) {
@@ -500,6 +532,7 @@ public final class SessionInbox implements UnitOfWork {
         try {
             if (!binding.isAttached()) return;
             binding.detach();
+            warnOfLostNotes();
             for (ConsumerInbox consumer : consumers) unitLost |= consumer.connectionLost();
             consumers.removeClosed();
             acknowledger.connectionLost();

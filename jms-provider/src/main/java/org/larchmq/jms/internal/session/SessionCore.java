@@ -420,6 +420,7 @@ final class SessionCore implements SessionXaResource.Session {
      * Ends the session's work with its connection. Receivers get no message if that is being closed, else an exception.
      */
     void over(JMSException why, boolean isClosing) {
+        for (SessionParts parts : shards.all()) parts.inbox().warnOfLostNotes();
         if (isClosing) inboxes.close();
         else inboxes.fail(why);
         for (SessionParts parts : shards.all()) parts.sender().over();
