@@ -238,11 +238,15 @@ class InboundTest {
     }
 
     private void set(String setting, String value) {
+        set("queue://in", setting, value);
+    }
+
+    private void set(String destination, String setting, String value) {
         administered
                 .inspection()
                 .administrator()
                 .orElseThrow()
-                .submit(admin -> admin.changes().set("queue://in", setting, value))
+                .submit(admin -> admin.changes().set(destination, setting, value))
                 .join();
     }
 
@@ -568,6 +572,74 @@ class InboundTest {
         send("in", 1);
         if (asksForDeadLetter) assertThat(take(2)).containsExactly("m0", "malformed");
         else assertThat(take(4)).containsExactly("m0", "m0", "m0", "maxDeliveries=1 of the message-driven bean");
+    }
+
+    /** A large message is staged, and so refused before the commit. */
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"1, 1", "1, 1500000", "2, 1"})
+    void aRefusedSendSparesAMessageTheLimitOfItsBean(int maxDeliveries, int size) throws Exception {
+        String uri = startAdministeredBroker();
+        set("queue://out", "limit.messages", "1");
+        LarchManagedConnectionFactory managed = new LarchManagedConnectionFactory();
+        managed.setResourceAdapter(adapter);
+        ConnectionFactory factory = (ConnectionFactory) managed.createConnectionFactory(pool);
+        LarchActivationSpec spec = queue("in");
+        spec.setMaxDeliveries(maxDeliveries);
+        adapter.endpointActivation(
+                new TestBeans(true, message -> {
+                    process(message);
+                    try (JMSContext context = factory.createContext()) {
+                        context.createProducer().send(context.createQueue("out"), "x".repeat(size));
+                    }
+                }),
+                spec);
+        adapter.endpointActivation(new TestBeans(true, message -> processed.add("dead letter")), queue("DLQ"));
+        try (JMSContext context = new LarchConnectionFactory(uri).createContext()) {
+            context.createProducer().send(context.createQueue("out"), "full").send(context.createQueue("in"), "m0");
+
+            assertThat(take(3)).containsExactly("m0", "m0", "m0");
+
+            set("queue://out", "limit.messages", "2");
+            var out = context.createConsumer(context.createQueue("out"));
+            assertThat(out.receiveBody(String.class, 20_000)).isEqualTo("full");
+            assertThat(out.receiveBody(String.class, 20_000)).hasSize(size);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "throws, 2, maxDeliveries=2 of the message-driven bean",
+        "marks its transaction, 2, maxDeliveries=2 of the message-driven bean",
+        "cannot commit, 2, maxDeliveries=2 of the message-driven bean",
+        "cannot commit and asks for a dead letter, 1, malformed"
+    })
+    void theLimitAppliesToABeanThatSends(String how, int deliveries, String reason) throws Exception {
+        LarchManagedConnectionFactory managed = new LarchManagedConnectionFactory();
+        managed.setResourceAdapter(adapter);
+        ConnectionFactory factory = (ConnectionFactory) managed.createConnectionFactory(pool);
+        LarchActivationSpec spec = queue("in");
+        spec.setMaxDeliveries(2);
+        adapter.endpointActivation(
+                new TestBeans(true, message -> {
+                    process(message);
+                    try (JMSContext context = factory.createContext()) {
+                        context.createProducer().send(context.createQueue("out"), "result");
+                    }
+                    if (how.endsWith("dead letter"))
+                        LarchMessages.onReturn(message).deadLetter("malformed");
+                    if (how.equals("throws")) throw new Exception("thrown by the test");
+                    if (how.startsWith("marks")) TestServer.transactions().setRollbackOnly();
+                    else failTheCommit();
+                }),
+                spec);
+        adapter.endpointActivation(
+                new TestBeans(
+                        true, message -> processed.add(message.getStringProperty("JMS_LARCH_DEAD_LETTER_REASON"))),
+                queue("DLQ"));
+        send("in", 1);
+        assertThat(take(deliveries)).containsOnly("m0");
+        assertThat(take(1)).containsExactly(reason);
     }
 
     @ParameterizedTest

@@ -52,6 +52,7 @@ final class FrameWalk {
                 in.skip(20);
                 in.getShortString();
                 in.getShortString();
+                if (type == FrameType.BRANCH_NOTE) in.skip(1);
             }
             case CLOSE, SEND_WINDOW, PRODUCER, PRODUCER_CLOSED -> in.skip(4);
             case DRAIN -> in.skip(9);

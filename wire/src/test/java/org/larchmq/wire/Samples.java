@@ -175,8 +175,10 @@ final class Samples {
             case RETRY -> out.putInt(3).putLong(41).putShortString("no stock");
             case RETRY_PERMIT, PACED -> out.putInt(3).putByte(1);
             case PAUSE -> out.putInt(3).putLong(41).putLong(30_000);
-            case RETURN_SAYING, BRANCH_NOTE ->
+            case RETURN_SAYING, BRANCH_NOTE -> {
                 out.putInt(3).putLong(41).putLong(5000).putShortString("").putShortString("no stock");
+                if (type == FrameType.BRANCH_NOTE) out.putByte(0);
+            }
             case PRODUCER, PRODUCER_CLOSED -> out.putInt(2);
             case RECEIPT -> out.putShort(2).putLong(1).putInt(9).putLong(11).putInt(1);
             case SEND_FAILED ->

@@ -331,8 +331,8 @@ public final class Redeliveries {
 
     /**
      * Requeues a message whose transaction has failed because the broker refused a send. It is delayed and flagged as redelivered,
-     * but uses up no attempt. A repetition writes nothing, because the reason may be a full disk. A request for a dead letter
-     * still applies.
+     * but uses up no attempt. A repetition writes nothing, because the reason may be a full disk. An unconditional request for a dead
+     * letter still applies.
      */
     void sendRefused(WaitingMessage message, Attempt reported) {
         Subscription subscription = message.subscription();
@@ -345,7 +345,7 @@ public final class Redeliveries {
             return;
         }
         Attempt attempt = withNote(message, reported);
-        if (attempt.said.isDeadLetter()) {
+        if (attempt.said.isDeadLetter() && !attempt.said.unlessExcused()) {
             attemptFailed(message, attempt);
             return;
         }

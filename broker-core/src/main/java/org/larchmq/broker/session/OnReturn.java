@@ -9,8 +9,9 @@ import java.util.Objects;
  *                         destination
  * @param deadLetterReason why it is to be given up now, whatever attempts are left; empty when it is not
  * @param cause            what has failed; empty for nothing
+ * @param unlessExcused whether the dead letter is not wanted if the transaction fails for a refused send
  */
-public record OnReturn(long retryAfterMillis, String deadLetterReason, String cause) {
+public record OnReturn(long retryAfterMillis, String deadLetterReason, String cause, boolean unlessExcused) {
     public static final long AS_SET = -1;
 
     /** Waits longer than this are cut. */
@@ -23,6 +24,10 @@ public record OnReturn(long retryAfterMillis, String deadLetterReason, String ca
         Objects.requireNonNull(deadLetterReason, "deadLetterReason");
         Objects.requireNonNull(cause, "cause");
         retryAfterMillis = Math.min(Math.max(AS_SET, retryAfterMillis), LONGEST_MILLIS);
+    }
+
+    public OnReturn(long retryAfterMillis, String deadLetterReason, String cause) {
+        this(retryAfterMillis, deadLetterReason, cause, false);
     }
 
     public static OnReturn causedBy(String cause) {

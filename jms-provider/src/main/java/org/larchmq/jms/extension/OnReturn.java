@@ -36,7 +36,7 @@ public final class OnReturn {
         if (delay.isNegative() || delay.compareTo(LONGEST) > 0) {
             throw Unchecked.of(JmsErrors.illegalArgument("a redelivery delay must be from 0 to 30 days, not " + delay));
         }
-        return say(new ReturnNotes.Note(delay.toMillis(), "", said().cause()));
+        return say(new ReturnNotes.Note(delay.toMillis(), "", false, said().cause()));
     }
 
     /**
@@ -49,29 +49,25 @@ public final class OnReturn {
     }
 
     /**
-     * Like {@link #deadLetter}, but a later {@link LarchMessages#pauseConsumers} with this message withdraws the request. For frameworks
-     * that limit deliveries before they call the application.
+     * Like {@link #deadLetter}, except after {@link LarchMessages#pauseConsumers} with this message, or if an XA branch fails
+     * because the broker refuses a send. Neither uses up an attempt. For frameworks that limit deliveries before they call the application.
      */
-    public OnReturn deadLetterUnlessPaused(String reason) {
+    public OnReturn deadLetterUnlessExcused(String reason) {
         return deadLetter(reason, true);
     }
 
-    private OnReturn deadLetter(String reason, boolean unlessPaused) {
+    private OnReturn deadLetter(String reason, boolean unlessExcused) {
         if (reason.isBlank()) {
             throw Unchecked.of(
                     JmsErrors.illegalArgument("dead-lettering a message requires a reason; give a short description"));
         }
-        message.setPauseWithdrawsDeadLetter(unlessPaused);
-        return say(new ReturnNotes.Note(said().retryAfterMillis(), reason, said().cause()));
+        return say(new ReturnNotes.Note(said().retryAfterMillis(), reason, unlessExcused, said().cause()));
     }
 
     /** Says what has failed: JMS_LARCH_DEAD_LETTER_CAUSE, if the message is given up. */
     public OnReturn cause(Throwable thrown) {
         Objects.requireNonNull(thrown, "thrown");
-        return say(new ReturnNotes.Note(
-                said().retryAfterMillis(),
-                said().deadLetterReason(),
-                ApplicationFailures.describeWithRootCause(thrown)));
+        return say(said().withCause(ApplicationFailures.describeWithRootCause(thrown)));
     }
 
     /** Like {@link #cause}, but keeps a cause that is already set. For frameworks that catch a listener's exception. */

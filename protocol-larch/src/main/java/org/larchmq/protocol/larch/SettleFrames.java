@@ -88,7 +88,11 @@ final class SettleFrames implements FrameFamily {
             case RETURN_SAYING, BRANCH_NOTE -> {
                 int consumerId = in.getInt();
                 long sequence = in.getLong();
-                OnReturn said = new OnReturn(in.getLong(), in.getShortString(), in.getShortString());
+                OnReturn said = new OnReturn(
+                        in.getLong(),
+                        in.getShortString(),
+                        in.getShortString(),
+                        type == FrameType.BRANCH_NOTE && in.getByte() != 0);
                 in.end();
                 if (type == FrameType.BRANCH_NOTE) session.broker().noteForBranch(consumerId, sequence, said);
                 else session.broker().giveBack(consumerId, sequence, said);

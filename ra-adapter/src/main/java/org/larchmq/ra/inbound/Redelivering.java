@@ -25,7 +25,7 @@ public record Redelivering(int delayMillis, int maxDeliveries) {
         if (delayMillis >= 0) onReturn.retryAfter(Duration.ofMillis(delayMillis));
         try {
             if (maxDeliveries > 0 && message.getIntProperty("JMSXDeliveryCount") >= maxDeliveries) {
-                onReturn.deadLetterUnlessPaused("maxDeliveries=" + maxDeliveries + " of the message-driven bean");
+                onReturn.deadLetterUnlessExcused("maxDeliveries=" + maxDeliveries + " of the message-driven bean");
             }
         } catch (JMSException e) {
             throw new JMSRuntimeException(e.getMessage(), e.getErrorCode(), e);

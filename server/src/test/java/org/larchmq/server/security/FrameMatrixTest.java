@@ -226,15 +226,10 @@ class FrameMatrixTest {
         frame(FrameType.PAUSE, "", take, (s, out) -> out.putInt(ID).putLong(1).putLong(0));
         frame(FrameType.SEEN, "", take, (s, out) -> out.putInt(ID).putLong(1));
         for (FrameType type : List.of(FrameType.RETURN_SAYING, FrameType.BRANCH_NOTE)) {
-            frame(
-                    type,
-                    "",
-                    take,
-                    (s, out) -> out.putInt(ID)
-                            .putLong(1)
-                            .putLong(-1)
-                            .putShortString("")
-                            .putShortString(""));
+            frame(type, "", take, (s, out) -> {
+                out.putInt(ID).putLong(1).putLong(-1).putShortString("").putShortString("");
+                if (type == FrameType.BRANCH_NOTE) out.putByte(0);
+            });
         }
         for (FrameType type : List.of(FrameType.ACK, FrameType.RETURN)) {
             frame(

@@ -29,7 +29,6 @@ public class LarchMessage extends MessageHeaders {
     private Delivery delivery; // null for a message that was made here
     private ReturnNotes returnNotes;
     private ReturnNotes.Note returnNote = ReturnNotes.Note.NOTHING;
-    private boolean pauseWithdrawsDeadLetter;
     private int afterLosses;
     private int afterReclaims;
     private long sequence;
@@ -104,12 +103,8 @@ public class LarchMessage extends MessageHeaders {
     /** See {@link ReturnNotes#pauseConsumers}. Call only when it {@link #canBeGivenBack}. */
     public final void pauseConsumers(long millis) throws JMSException {
         returnNotes.pauseConsumers(sequence, millis);
-        if (pauseWithdrawsDeadLetter)
-            noteForReturn(new ReturnNotes.Note(returnNote.retryAfterMillis(), "", returnNote.cause()));
-    }
-
-    public final void setPauseWithdrawsDeadLetter(boolean withdraws) {
-        pauseWithdrawsDeadLetter = withdraws;
+        if (returnNote.unlessExcused())
+            noteForReturn(new ReturnNotes.Note(returnNote.retryAfterMillis(), "", false, returnNote.cause()));
     }
 
     // Overridden by the kinds of messages.

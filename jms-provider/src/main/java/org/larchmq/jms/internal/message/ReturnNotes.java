@@ -13,9 +13,14 @@ public interface ReturnNotes {
      * @param retryAfterMillis how long the message waits before it is delivered again
      * @param deadLetterReason why it is to be given up at once; empty when it is not
      * @param cause            what has failed; empty for nothing
+     * @param unlessExcused whether the dead letter is wanted only if the failure uses up an attempt
      */
-    record Note(long retryAfterMillis, String deadLetterReason, String cause) {
-        public static final Note NOTHING = new Note(AS_SET, "", "");
+    record Note(long retryAfterMillis, String deadLetterReason, boolean unlessExcused, String cause) {
+        public static final Note NOTHING = new Note(AS_SET, "", false, "");
+
+        public Note withCause(String other) {
+            return new Note(retryAfterMillis, deadLetterReason, unlessExcused, other);
+        }
 
         /** Whether it asks for a delay or a dead letter. */
         public boolean overridesRedelivery() {

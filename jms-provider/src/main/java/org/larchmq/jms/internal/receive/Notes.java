@@ -35,12 +35,7 @@ final class Notes {
     void failed(long sequence, Throwable thrown) {
         Note said = bySequence.getOrDefault(sequence, Note.NOTHING);
         if (!said.cause().isEmpty()) return;
-        put(
-                sequence,
-                new Note(
-                        said.retryAfterMillis(),
-                        said.deadLetterReason(),
-                        ApplicationFailures.describeWithRootCause(thrown)));
+        put(sequence, said.withCause(ApplicationFailures.describeWithRootCause(thrown)));
     }
 
     /** Writes all of them, and forgets them. The broker passes over messages that were acknowledged meanwhile. */
@@ -70,6 +65,7 @@ final class Notes {
         out.putInt(consumerId).putLong(sequence).putLong(note.retryAfterMillis());
         out.putShortString(Trail.cut(note.deadLetterReason(), Trail.REASON_CHARS));
         out.putShortString(Trail.cut(note.cause(), Trail.CAUSE_CHARS));
+        if (type == FrameType.BRANCH_NOTE) out.putByte(note.unlessExcused() ? 1 : 0);
         FrameType.end(out, mark);
     }
 
