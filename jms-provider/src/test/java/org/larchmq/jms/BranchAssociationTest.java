@@ -16,6 +16,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.TestSettings;
 import org.larchmq.checker.waiting.Await;
@@ -49,6 +51,35 @@ class BranchAssociationTest extends XaFixture {
         assertThat(drain("out")).containsExactly("second");
         session.close();
         assertThat(drain("in")).containsExactly("a!", "c");
+    }
+
+    /** A transaction manager may suspend and resume every enlisted resource, although the application has closed its session. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aClosedSessionResumesItsBranch(boolean closesBeforeSuspending, boolean commits) throws Exception {
+        XASession session = connect().createXASession();
+        send(session, "in", "a");
+        MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
+        XAResource resource = session.getXAResource();
+        Xid xid = newXid();
+        resource.start(xid, XAResource.TMNOFLAGS);
+        assertThat(receive(consumer, 5000)).isEqualTo("a");
+        send(session, "out", "result");
+        if (closesBeforeSuspending) session.close();
+        for (int i = 0; i < 2; i++) {
+            resource.end(xid, XAResource.TMSUSPEND);
+            session.close();
+            fails(XAException.XAER_RMERR, () -> resource.start(newXid(), XAResource.TMNOFLAGS));
+            resource.start(xid, XAResource.TMRESUME);
+        }
+
+        resource.end(xid, XAResource.TMSUCCESS);
+        resource.prepare(xid);
+        if (commits) resource.commit(xid, false);
+        else resource.rollback(xid);
+
+        assertThat(drain("out")).isEqualTo(commits ? List.of("result") : List.of());
+        assertThat(drain("in")).isEqualTo(commits ? List.of() : List.of("a!"));
     }
 
     /** After XA_RB* the association has ended for a transaction manager, so the rollback is all that follows. */

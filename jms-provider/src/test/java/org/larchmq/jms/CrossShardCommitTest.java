@@ -621,6 +621,28 @@ class CrossShardCommitTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"one phase", "two phases", "rollback"})
+    void aClosedSessionResumesItsBranch(String how) throws Exception {
+        XASession session = xaSession();
+        XAResource resource = session.getXAResource();
+        MessageConsumer input = input(session, "1");
+        resource.start(xid, TMNOFLAGS);
+        assertThat(input.receive(WAIT_MILLIS)).isNotNull();
+        send(session, "main", "1");
+        send(session, "b", "1");
+        session.close();
+        resource.end(xid, TMSUSPEND);
+
+        resource.start(xid, TMRESUME);
+
+        resource.end(xid, TMSUCCESS);
+        if (!how.equals("one phase")) resource.prepare(xid);
+        if (how.equals("rollback")) resource.rollback(xid);
+        else resource.commit(xid, how.equals("one phase"));
+        assertThat(depths()).isEqualTo(how.equals("rollback") ? ROLLED_BACK : COMMITTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one phase", "two phases", "rollback"})
     void aJoinedSessionAddsShardsAndMayClose(String how) throws Exception {
         XASession first = xaSession();
         XAResource resource = first.getXAResource();

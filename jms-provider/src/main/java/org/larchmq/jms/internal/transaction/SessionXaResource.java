@@ -132,7 +132,11 @@ public final class SessionXaResource implements XAResource, StoreUser {
                         "the session is already associated with branch "
                                 + current.branch().id());
             }
-            if (session.isClosed()) throw XaErrors.of(XAException.XAER_RMERR, "the session is closed");
+            if (session.isClosed()) {
+                if (flags != TMRESUME) throw XaErrors.of(XAException.XAER_RMERR, "the session is closed");
+                current = takeSuspended(branch); // as after sessionEnds(): associated, but without further work
+                return;
+            }
             current = switch (flags) {
                 case TMNOFLAGS, TMJOIN -> associate(branch, flags == TMJOIN);
                 case TMRESUME -> resume(branch);
@@ -211,10 +215,15 @@ public final class SessionXaResource implements XAResource, StoreUser {
     }
 
     private Enlistment resume(BranchId branch) throws XAException {
-        Enlistment resumed = suspended.remove(branch);
-        if (resumed == null) throw unknown(branch);
+        Enlistment resumed = takeSuspended(branch);
         resumed.resume();
         return resumed;
+    }
+
+    private Enlistment takeSuspended(BranchId branch) throws XAException {
+        Enlistment taken = suspended.remove(branch);
+        if (taken == null) throw unknown(branch);
+        return taken;
     }
 
     private void beginWork(XaShard shard) {
