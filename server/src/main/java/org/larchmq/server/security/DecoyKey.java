@@ -43,6 +43,16 @@ final class DecoyKey {
         return key;
     }
 
+    /** The key is stored once there are users, so a key without a users file shows that they are lost. */
+    void warnIfUsersAreMissing(Path usersFile) {
+        if (Files.exists(file) && Files.notExists(usersFile))
+            LOG.warn(
+                    "LMQ444 The users file {} is missing, so the broker has no users, and its roles have their default"
+                            + " permissions. Remedy: restore the file, or delete {} if you meant to remove them",
+                    usersFile,
+                    file);
+    }
+
     /** Writes a new key to its file. Only the first call tries. */
     synchronized void store() {
         if (!needsWriting) return;

@@ -68,6 +68,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         file.secure();
         store = isInCluster ? null : file;
         decoyKey = isInCluster ? null : new DecoyKey(settings.usersFile());
+        if (decoyKey != null) decoyKey.warnIfUsersAreMissing(settings.usersFile());
         storeDecoyKey();
         certificates = new CertificateLogins(settings);
         external = new ExternalLogins(settings.external(), this::rules);

@@ -33,15 +33,27 @@ public final class UsersFile implements RuleStore {
     /** Parsing tens of thousands of users takes seconds, so the same text is not parsed twice. */
     private record Parsed(ByteBuffer digest, AccessRules rules) {}
 
+    /** Reads the text of a file. */
+    interface Source {
+        String read(Path file) throws IOException;
+    }
+
     private final Path file;
+    private final Source source;
     private Version version;
+    private boolean isUnreadable;
     private volatile AccessRules rules;
     private boolean hasOldHashes;
     private Parsed last; // null before the file is read or written
 
     /** @throws UsersFileException when the file is there and cannot be used */
     public UsersFile(Path file) {
+        this(file, path -> TextFiles.read(path, InputLimits.MAX_YAML_BYTES));
+    }
+
+    UsersFile(Path file, Source source) {
         this.file = file;
+        this.source = source;
         version = version();
         rules = version == Version.NO_FILE ? AccessRules.FRESH : read();
     }
@@ -54,8 +66,11 @@ public final class UsersFile implements RuleStore {
     /** Reads the file if it has changed, and returns whether the rules have. A damaged or missing file changes nothing. */
     synchronized boolean refresh() {
         Version now = version();
-        if (now.equals(version)) return false;
+        boolean hasChanged = !now.equals(version);
+        // a read can begin to succeed without a new version, as after chown
+        if (!hasChanged && !isUnreadable) return false;
         version = now;
+        isUnreadable = false;
         try {
             AccessRules found = read();
             if (found.equals(rules)) return false;
@@ -63,7 +78,9 @@ public final class UsersFile implements RuleStore {
             LOG.info("Read {} users from {}", found.users().size(), file);
             return true;
         } catch (UsersFileException e) {
-            LOG.error("LMQ407 Keeping the previously loaded users: {}", e.getMessage());
+            isUnreadable = e.getCause() instanceof IOException;
+            if (hasChanged || !isUnreadable)
+                LOG.error("LMQ407 Keeping the previously loaded users: {}", e.getMessage());
             return false;
         }
     }
@@ -107,7 +124,7 @@ public final class UsersFile implements RuleStore {
 
     private AccessRules read() {
         try {
-            String text = TextFiles.read(file, InputLimits.MAX_YAML_BYTES);
+            String text = source.read(file);
             hasOldHashes = text.contains(RulesYaml.OLD_HASH);
             ByteBuffer digest = digest(text);
             if (last == null || !last.digest.equals(digest)) last = new Parsed(digest, RulesYaml.parse(text));
@@ -115,8 +132,10 @@ public final class UsersFile implements RuleStore {
         } catch (CharacterCodingException e) {
             throw new UsersFileException("the users file " + file + " is not UTF-8 text. Remedy: save it as UTF-8");
         } catch (IOException e) {
-            throw new UsersFileException("the users file " + file + " cannot be read: " + e
-                    + ". Remedy: restore it, and let the broker's user read it");
+            throw new UsersFileException(
+                    "the users file " + file + " cannot be read: " + e
+                            + ". Remedy: restore it, and let the broker's user read it",
+                    e);
         } catch (IllegalArgumentException e) {
             throw new UsersFileException("the users file " + file + " is invalid: " + e.getMessage()
                     + ". Remedy: correct it, or restore it from a backup");

@@ -5,4 +5,8 @@ public final class UsersFileException extends IllegalStateException {
     UsersFileException(String message) {
         super(message);
     }
+
+    UsersFileException(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

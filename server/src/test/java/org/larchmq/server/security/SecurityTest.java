@@ -235,6 +235,21 @@ class SecurityTest {
                 .join();
     }
 
+    @Test
+    void aStartWithoutTheEarlierUsersFileWarns() throws IOException {
+        Runnable start = () -> security(true).close();
+        assertThat(LoggedLines.of(DecoyKey.class, start)).isEmpty();
+
+        Files.delete(file);
+        assertThat(LoggedLines.of(DecoyKey.class, start))
+                .singleElement()
+                .asString()
+                .contains("LMQ444", file + ".key");
+
+        Files.delete(Path.of(file + ".key"));
+        assertThat(LoggedLines.of(DecoyKey.class, start)).isEmpty();
+    }
+
     private Security security(boolean allowsAnonymous) {
         return new Security(
                 new SecuritySettings(

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -62,6 +64,28 @@ class UsersFileTest {
         new UsersFile(file).change(rules -> rules.withRole("second")).join();
         users.change(same -> same).join();
         assertThat(users.rules()).isEqualTo(written.withRole("second"));
+    }
+
+    /** Changing the owner or mode of a file changes neither its size nor its time of modification. */
+    @Test
+    void anUnreadableFileIsAppliedOnceItCanBeRead() {
+        var isDenied = new AtomicBoolean();
+        UsersFile users = new UsersFile(file, path -> {
+            if (isDenied.get()) throw new AccessDeniedException(path.toString());
+            return Files.readString(path);
+        });
+        new UsersFile(file).change(rules -> rules.withRole("new")).join();
+        isDenied.set(true);
+        List<String> logged = LoggedLines.of(UsersFile.class, () -> {
+            assertThat(users.refresh()).isFalse();
+            assertThat(users.refresh()).isFalse();
+        });
+        assertThat(logged).singleElement().asString().startsWith("LMQ407");
+
+        isDenied.set(false);
+
+        assertThat(users.refresh()).isTrue();
+        assertThat(users.rules()).isEqualTo(new UsersFile(file).rules());
     }
 
     @Test
