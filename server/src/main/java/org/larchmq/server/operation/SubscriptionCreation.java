@@ -89,8 +89,13 @@ final class SubscriptionCreation {
         String warning = call.get(NAME).startsWith(Names.MQTT_SUBSCRIPTION_PREFIX)
                 ? "; its name is reserved for MQTT, so only a session with that filter can read it"
                 : "";
-        return isNew
+        Outcome outcome = isNew
                 ? call.outcome("create", "Created", what + warning, 0)
                 : Outcome.of("The " + what + " exists already");
+        String suffix = "@" + topic.name();
+        if (kind != Kind.GROUP || call.get(NAME).endsWith(suffix)) return outcome;
+        return outcome.withWarnings(
+                List.of("RocketMQ clients do not read it, because their group's subscription is named '"
+                        + call.get(NAME) + suffix + "'; create that one, and delete this one"));
     }
 }

@@ -149,6 +149,14 @@ class SubscriptionSettingsTest {
     }
 
     @Test
+    void aGroupWhoseNameLacksItsTopicGetsAWarning() {
+        assertThat(run("subscription create jobs workers --kind group --dry-run"))
+                .contains("'workers@jobs'");
+        assertThat(run("subscription create jobs workers@jobs --kind group --dry-run"))
+                .doesNotContain("RocketMQ");
+    }
+
+    @Test
     void deletingASubscriptionNamesTheSettingsThatStay() {
         run("subscription create prices sms");
         run("subscription pause prices sms");
