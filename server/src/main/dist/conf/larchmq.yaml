@@ -311,7 +311,7 @@ redelivery:
   # delays: 0, 0, 1s, 5s, 15s, 30s, 1min
 
   ## Dead-letter queue for messages that exhaust their delivery attempts. With one shard and without
-  ## RocketMQ, DLQ.{name} gives each destination its own.
+  ## RocketMQ, DLQ.{name} gives one for each queue or topic name; see docs/reference/redelivery.md.
   # deadLetterQueue: DLQ
 
 expiry:

@@ -192,7 +192,7 @@ public final class DestinationSettings {
             "redelivery.deadLetterQueue",
             "DLQ",
             "Dead-letter queue for messages that exhaust their delivery attempts. With one shard and without"
-                    + " RocketMQ, DLQ.{name} gives each destination its own.",
+                    + " RocketMQ, DLQ.{name} gives one for each queue or topic name; see docs/reference/redelivery.md.",
             DestinationSettings::queueName));
     public static final DestinationSetting<Long> CIRCUIT_BREAKER = add(new DestinationSetting<>(
             "redelivery.circuitBreaker",

@@ -180,7 +180,7 @@ public final class Metrics {
                 pending.map(ShardHealth.Pending::heldPartitions).orElse(0));
         out.gauge(
                 "larchmq_transactions_in_doubt",
-                "Cross-shard transactions that wait for their coordinator.",
+                "Parts of cross-shard transactions that wait for their coordinator.",
                 pending.map(ShardHealth.Pending::inDoubt).orElse(0));
     }
 
