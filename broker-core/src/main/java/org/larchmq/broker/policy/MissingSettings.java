@@ -60,7 +60,7 @@ public final class MissingSettings {
     /** The records that this broker's configuration lacks; all records while it differs from its cluster's. */
     private final Map<String, String> missing;
 
-    private final List<String> keptBounds = new ArrayList<>();
+    private final Map<Bound, String> keptBounds = new EnumMap<>(Bound.class);
 
     /** The bounds of the store that are in force. */
     private final Map<Bound, Long> bounds = new EnumMap<>(Bound.class);
@@ -77,10 +77,17 @@ public final class MissingSettings {
     /** Destinations whose retention no recorded setting explains, as in the data of release 0.3. */
     private final Set<Destination> unexplained = new LinkedHashSet<>();
 
+    /** The automatic bound of the retained bytes, at the size that the disk last had. */
+    private long automaticBytes;
+
+    /** Only a bound above this is recorded, since the size of some file systems changes all the time. */
+    private long highestBytes;
+
     private boolean differsFromCluster;
     private boolean isReviewed;
     private boolean isRecorded;
     private boolean hasWarnedOfLowered;
+    private boolean hasWarnedOfDisk;
 
     private enum Bound {
         BYTES("store.retentionMax", StatedBounds::retentionMax),
@@ -166,7 +173,7 @@ public final class MissingSettings {
     public void keepBounds(BrokerSettings.Store store, long diskBytes) {
         StatedBounds own = StatedBounds.of(store);
         boolean retains = !state.retentions().isEmpty();
-        long automaticBytes = RetentionLimits.DEFAULT.maxBytesOn(diskBytes);
+        automaticBytes = RetentionLimits.DEFAULT.maxBytesOn(diskBytes);
         long maxBytes = bound(Bound.BYTES, own, automaticBytes, retains, retained(Retention::bytes));
         long maxMessages = bound(
                 Bound.MESSAGES, own, RetentionLimits.DEFAULT.maxMessages(), retains, retained(Retention::messages));
@@ -176,15 +183,51 @@ public final class MissingSettings {
                 BrokerSettings.Store.DEFAULT.deduplicationMaxIds(),
                 state.deduplicationWindows().size() > 0,
                 state.deduplicationWindows()::size);
+        highestBytes = maxBytes;
         boolean isAutomatic = maxBytes == automaticBytes && maxBytes != own.retentionMax();
         bounds.put(Bound.BYTES, isAutomatic ? 0 : maxBytes); // an automatic bound must follow the disk
         bounds.put(Bound.MESSAGES, maxMessages);
         bounds.put(Bound.IDS, maxIds);
     }
 
-    /** The bounds of retention that are in force. */
-    public RetentionLimits retentionLimits() {
-        return new RetentionLimits(inForce(Bound.BYTES), inForce(Bound.MESSAGES));
+    /** The bound of the retained bytes that is in force, now that the file system has this size. */
+    public long retentionMaxBytes(long diskBytes) {
+        long value = RetentionLimits.DEFAULT.maxBytesOn(diskBytes);
+        boolean isStated = configured.containsKey(Bound.BYTES.key());
+        if (value != automaticBytes && !isStated) followDisk(value);
+        return inForce(Bound.BYTES) == 0 ? value : inForce(Bound.BYTES);
+    }
+
+    /** As at a start, an automatic bound shrinks no further than to what is retained. */
+    private void followDisk(long value) {
+        LongSupplier usage = retained(Retention::bytes);
+        long kept = inForce(Bound.BYTES) == 0 ? Math.min(automaticBytes, usage.getAsLong()) : inForce(Bound.BYTES);
+        automaticBytes = value;
+        if (value > highestBytes) {
+            highestBytes = value;
+            String key = Bound.BYTES.automaticKey();
+            unrecordedBounds.removeIf(each -> each.key().equals(key));
+            unrecordedBounds.add(new AutomaticBound(key, value, usage));
+        }
+        if (kept <= value) {
+            bounds.put(Bound.BYTES, 0L);
+            keptBounds.remove(Bound.BYTES);
+            return;
+        }
+        bounds.put(Bound.BYTES, kept);
+        keptBounds.put(Bound.BYTES, describeShrunk(Bound.BYTES, kept, value));
+        if (hasWarnedOfDisk) return;
+        hasWarnedOfDisk = true;
+        warnOfMissing();
+    }
+
+    private static String describeShrunk(Bound bound, long kept, long value) {
+        return bound.setting + "=" + kept + ", which a smaller heap or disk would lower to " + value;
+    }
+
+    /** The bound of the retained messages that is in force. */
+    public long retentionMaxMessages() {
+        return inForce(Bound.MESSAGES);
     }
 
     /** The bound of the deduplication windows that is in force. */
@@ -207,6 +250,7 @@ public final class MissingSettings {
             long value = Objects.requireNonNull(lowered.get(bound));
             if (bound.stated.applyAsLong(highest) > value) continue;
             lowered.remove(bound);
+            keptBounds.remove(bound);
             bounds.put(bound, value);
             configured.remove(bound.automaticKey());
             configured.put(bound.key(), Long.toString(value));
@@ -231,7 +275,6 @@ public final class MissingSettings {
      * @param usage how much data there is that a lower bound could delete
      */
     private long bound(Bound bound, StatedBounds own, long value, boolean isInUse, LongSupplier usage) {
-        String name = bound.setting;
         String key = bound.key();
         String automaticKey = bound.automaticKey();
         long stated = ConfigurationRecords.decodeBound(missing.remove(key));
@@ -253,13 +296,13 @@ public final class MissingSettings {
         if (stated == Long.MAX_VALUE) {
             automatic = stated; // unreadable, so only what is in use can be kept
         } else if (stated > value && isInUse) {
-            keptBounds.add(name + "=" + stated);
+            keptBounds.put(bound, bound.setting + "=" + stated);
             configured.put(key, Long.toString(stated));
             return stated;
         }
         if (automatic > value && used > value) {
             long kept = Math.min(automatic, used);
-            keptBounds.add(name + "=" + kept + ", which a smaller heap or disk would lower to " + value);
+            keptBounds.put(bound, describeShrunk(bound, kept, value));
             configured.put(automaticKey, Long.toString(automatic));
             return kept;
         }
@@ -285,6 +328,10 @@ public final class MissingSettings {
     public void begin() {
         recordAutomaticBoundsInUse();
         review();
+        warnOfMissing();
+    }
+
+    private void warnOfMissing() {
         String warning = missingWarning(); // the voters may yet confirm the lowered bounds
         if (warning.isEmpty()) return;
         LOG.warn(
@@ -375,7 +422,7 @@ public final class MissingSettings {
     private String missingWarning() {
         dependents.removeIf(Destination::isGone);
         unexplained.removeIf(Destination::isGone);
-        List<String> kept = new ArrayList<>(keptBounds);
+        List<String> kept = new ArrayList<>(keptBounds.values());
         if (!dependents.isEmpty()) {
             String values = policy.kept(dependents.iterator().next()).stream()
                     .map(each -> each.setting().name() + "=" + each.text())

@@ -1,10 +1,9 @@
 package org.larchmq.broker.retention;
 
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.settings.RetentionLimits;
+import org.larchmq.broker.policy.MissingSettings;
 import org.larchmq.broker.state.Retention;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.log.CommitLogSettings;
@@ -18,7 +17,7 @@ public final class RetentionQuota {
     /** Free space that relocation needs: trimmed messages free nothing until the rest of their segment is copied. */
     private static final int HEADROOM_SEGMENTS = 3;
 
-    private final Supplier<RetentionLimits> limits;
+    private final MissingSettings limits;
     private final Disk disk;
     private final long headroomBytes;
     private long replicaFreeBytes = Long.MAX_VALUE;
@@ -28,7 +27,7 @@ public final class RetentionQuota {
         static final Caps NONE = new Caps(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    public RetentionQuota(Supplier<RetentionLimits> limits, Disk disk, CommitLogSettings log) {
+    public RetentionQuota(MissingSettings limits, Disk disk, CommitLogSettings log) {
         this.limits = limits;
         this.disk = disk;
         long throttledBelowBytes = log.reservedBytes() + log.reservedBytes() / 2;
@@ -41,7 +40,7 @@ public final class RetentionQuota {
     }
 
     public long maxMessages() {
-        return limits.get().maxMessages();
+        return limits.retentionMaxMessages();
     }
 
     Caps caps(List<Retention> all) {
@@ -53,7 +52,7 @@ public final class RetentionQuota {
      * on what was trimmed so far, so the delay until segments are deleted causes no further trimming.
      */
     public long maxBytes() {
-        long configured = limits.get().maxBytesOn(disk.totalBytes());
+        long configured = limits.retentionMaxBytes(disk.totalBytes());
         long spare = Math.max(0, Math.min(disk.usableBytes(), replicaFreeBytes) - headroomBytes);
         return spare > configured / 2 ? configured : 2 * spare;
     }

@@ -223,7 +223,7 @@ public final class Shard {
                 settings.destinations(),
                 around.matchesCluster());
         missingSettings.keepBounds(settings.store(), around.disk().totalBytes());
-        this.retentionQuota = new RetentionQuota(missingSettings::retentionLimits, around.disk(), store.logSettings());
+        this.retentionQuota = new RetentionQuota(missingSettings, around.disk(), store.logSettings());
         this.retention = new RetentionManager(core, destinationPolicy, missingSettings, retentionQuota);
         destinations.onCreated(destination -> {
             missingSettings.created(destination);

@@ -240,6 +240,54 @@ class MissingSettingsTest extends RetainedOrders {
         assertThat(warning()).isEmpty();
     }
 
+    /** Retains 12 MiB, which is more than a quarter of 40 MiB. */
+    private BrokerSettings retainOnADiskThatShrinks(long bytesAtStart) {
+        BrokerSettings retaining = SimulatedBroker.SETTINGS.with(DestinationSettings.RETENTION_TIME, "7d");
+        disk.capacity(bytesAtStart);
+        restartWith(retaining);
+        disk.capacity(400 << 20);
+        for (int i = 0; i < 12; i++) sendMebibyte("orders");
+        pass(20_000);
+        disk.capacity(40 << 20);
+        pass(2_000);
+        return retaining;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {400 << 20, 20 << 20})
+    void diskThatShrinksWhileTheBrokerRunsKeepsWhatIsRetained(long bytesAtStart) {
+        BrokerSettings retaining = retainOnADiskThatShrinks(bytesAtStart);
+        assertThat(retention().messages()).isEqualTo(12 * 16);
+        assertThat(warning()).contains("store.retentionMax=", "smaller heap or disk");
+
+        restartWith(retaining);
+        pass(2_000);
+        assertThat(retention().messages()).isEqualTo(12 * 16);
+    }
+
+    @Test
+    void keptBoundOfRetentionTrimsOnlyTheExcessAndGrowsWithTheDisk() {
+        retainOnADiskThatShrinks(400 << 20);
+        sendMebibyte("orders");
+        pass(2_000);
+        assertThat(retention().messages()).isEqualTo(12 * 16);
+
+        disk.capacity(400 << 20);
+        sendMebibyte("orders");
+        pass(2_000);
+        assertThat(retention().messages()).isEqualTo(13 * 16);
+        assertThat(warning()).isEmpty();
+    }
+
+    @Test
+    void keptBoundOfRetentionYieldsToADiskThatFillsUp() {
+        retainOnADiskThatShrinks(400 << 20);
+        disk.capacity(disk.totalBytes() - disk.usableBytes() + (4 << 20)); // three segments are headroom
+        pass(2_000);
+
+        assertThat(retention().bytes()).isBetween(1L << 20, 3L << 20);
+    }
+
     @Test
     void rocketMqTopicDoesNotFallBackToItsShorterDefault() {
         useTopic();
