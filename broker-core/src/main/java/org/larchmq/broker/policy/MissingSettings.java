@@ -182,7 +182,7 @@ public final class MissingSettings {
                 own,
                 BrokerSettings.Store.DEFAULT.deduplicationMaxIds(),
                 state.deduplicationWindows().size() > 0,
-                state.deduplicationWindows()::size);
+                state.deduplicationWindows()::boundThatKeepsAll);
         highestBytes = maxBytes;
         boolean isAutomatic = maxBytes == automaticBytes && maxBytes != own.retentionMax();
         bounds.put(Bound.BYTES, isAutomatic ? 0 : maxBytes); // an automatic bound must follow the disk
@@ -272,7 +272,7 @@ public final class MissingSettings {
      *
      * @param value the automatic value on this broker
      * @param isInUse whether anything is kept that it bounds
-     * @param usage how much data there is that a lower bound could delete
+     * @param usage the lowest bound that keeps as much data as there is
      */
     private long bound(Bound bound, StatedBounds own, long value, boolean isInUse, LongSupplier usage) {
         String key = bound.key();
@@ -303,7 +303,7 @@ public final class MissingSettings {
         if (automatic > value && used > value) {
             long kept = Math.min(automatic, used);
             keptBounds.put(bound, describeShrunk(bound, kept, value));
-            configured.put(automaticKey, Long.toString(automatic));
+            configured.put(automaticKey, Long.toString(kept)); // or each start would add room for trimming again
             return kept;
         }
         unrecordedBounds.add(new AutomaticBound(automaticKey, value, usage));

@@ -262,8 +262,9 @@ public final class Deduplicator {
                 && shard.state().moves().idsSinceMerge(destination.id()) >= window)
             shard.journal().append(new WindowTrimmed(destination.id(), window));
         long limit = Math.max(maxIds.getAsLong(), 2L * windows.windowCount()); // no window is ever emptied
-        // frees a sixteenth at once, because finding the fair share visits every window
         if (windows.size() >= limit)
-            shard.journal().append(new WindowTrimmed(WindowTrimmed.ALL, windows.fairShare(limit - limit / 16)));
+            shard.journal()
+                    .append(new WindowTrimmed(
+                            WindowTrimmed.ALL, windows.fairShare(DeduplicationWindows.sizeAfterTrim(limit))));
     }
 }

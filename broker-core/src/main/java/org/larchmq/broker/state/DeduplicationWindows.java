@@ -35,6 +35,7 @@ public final class DeduplicationWindows implements StatePart {
     private static final String WINDOWS = "dedup-window";
     private static final String BLOCKS = "dedup-block";
     private static final int HEAD_RECORD = 27;
+    private static final int TRIM_DIVISOR = 16;
     public static final int ID_BYTES = Fingerprint.BYTES;
     public static final int BLOCK_IDS = 256;
 
@@ -107,6 +108,17 @@ public final class DeduplicationWindows implements StatePart {
 
     private List<Integer> windowsOfIds() {
         return windows.keySet().stream().filter(id -> id != DORMANT_TOPICS).toList();
+    }
+
+    /** How many ids remain when their bound is reached. A sixteenth goes at once, because {@link #fairShare} visits every window. */
+    public static long sizeAfterTrim(long bound) {
+        return bound - bound / TRIM_DIVISOR;
+    }
+
+    /** A bound at which a trim leaves at least as many ids as there are now. */
+    public long boundThatKeepsAll() {
+        long ids = size() + windowsOfIds().size(); // the fair share of each window is rounded down
+        return ids + ids / (TRIM_DIVISOR - 1);
     }
 
     /** The largest size to which all windows can be capped so that they hold at most {@code total} ids. */

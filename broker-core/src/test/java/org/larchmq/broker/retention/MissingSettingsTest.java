@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.journal.MoveEntry.IdsMerged;
 import org.larchmq.broker.journal.SettingEntry.AccessChanged;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.journal.TopologyEntry.DefaultRetentionEnabled;
@@ -24,6 +28,7 @@ import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.Worker;
+import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.DestinationKind;
 
@@ -286,6 +291,44 @@ class MissingSettingsTest extends RetainedOrders {
         pass(2_000);
 
         assertThat(retention().bytes()).isBetween(1L << 20, 3L << 20);
+    }
+
+    @Test
+    @Tag("slow")
+    void smallerHeapKeepsAsManyDeduplicationIdsAsWereStored() {
+        long automatic = BrokerSettings.Store.DEFAULT.deduplicationMaxIds();
+        long stored = automatic + 1_000;
+        set("deduplication.window", 10_000_000);
+        storeIdsUpTo(stored);
+        broker.journal().append(new AccessChanged("configured/store.deduplicationMaxIds/auto", "" + 4 * automatic));
+        restartWithRules();
+        assertThat(warning()).contains("store.deduplicationMaxIds=", "smaller heap or disk");
+
+        send(message().property("JMS_LARCH_DEDUP_ID", "first"));
+        assertThat(windows().size()).isEqualTo(stored + 1);
+
+        storeIdsUpTo(stored + stored / 15 + 10);
+        restartWithRules(); // must not raise the bound again
+        send(message().property("JMS_LARCH_DEDUP_ID", "second"));
+        assertThat(windows().size()).isBetween(stored, stored + 10);
+    }
+
+    private DeduplicationWindows windows() {
+        return broker.shard.state().deduplicationWindows();
+    }
+
+    /** Writes the ids in blocks, since the automatic bound is too high to reach with messages. */
+    private void storeIdsUpTo(long total) {
+        int destinationId = orders().id();
+        while (windows().size() < total) {
+            long from = windows().nextNumber(destinationId);
+            long count =
+                    Math.min(DeduplicationWindows.BLOCK_IDS, total - windows().size());
+            List<Fingerprint> ids = LongStream.range(from, from + count)
+                    .mapToObj(number -> new Fingerprint(number + 1, number * 0x9E3779B97F4A7C15L))
+                    .toList();
+            broker.journal().append(new IdsMerged(destinationId, ids));
+        }
     }
 
     @Test
