@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.larchmq.broker.shard.FeatureLevels;
 import org.larchmq.broker.state.ShardState;
 
 /** Reads the state of those brokers that lead their shards. */
@@ -45,5 +46,11 @@ public record Leaders(List<Broker> brokers) {
             until.join();
         });
         ShardedCluster.get(stalled);
+    }
+
+    /** Makes a broker refuse what a cluster at an earlier feature level refuses. */
+    public static void limitFeatureLevel(Broker broker, int level) {
+        ShardedCluster.get(CompletableFuture.runAsync(
+                () -> FeatureLevels.set(broker.runtime().shard(), level), broker.loop()::execute));
     }
 }

@@ -14,6 +14,7 @@ import org.larchmq.broker.journal.MoveEntry.IdsMerged;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Utf8;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +108,19 @@ public final class DormantTopics {
                 size);
     }
 
+    /** Returns what {@link #importNames} takes for topics that come back on demand. Any thread may call it. */
+    public static byte[] encodeOnDemand(List<String> names) {
+        var hasher = new Fingerprint.Hasher();
+        var out = new ByteWriter(names.size() * Fingerprint.BYTES);
+        for (String name : names) fingerprint(hasher, Lifetime.ON_DEMAND, name).encode(out);
+        return out.toByteArray();
+    }
+
     private Fingerprint fingerprint(Lifetime lifetime, String name) {
+        return fingerprint(hasher, lifetime, name);
+    }
+
+    private static Fingerprint fingerprint(Fingerprint.Hasher hasher, Lifetime lifetime, String name) {
         return hasher.ofBytes(Utf8.encode(lifetime.prefix + name));
     }
 }

@@ -8,8 +8,13 @@ public final class FeatureLevels {
 
     public static void set(ShardedCluster cluster, int level) {
         cluster.onShard("main", shard -> {
-            shard.journal().limitTo(level);
+            set(shard, level);
             return level;
         });
+    }
+
+    /** Shard thread only. */
+    public static void set(Shard shard, int level) {
+        shard.journal().limitTo(level);
     }
 }

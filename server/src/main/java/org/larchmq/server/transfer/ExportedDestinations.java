@@ -46,9 +46,16 @@ final class ExportedDestinations {
 
     /** Leaves out the disposable topics that were not named. They can be many, and have at most deduplication IDs. */
     List<Address> withContents() {
-        return all().stream()
-                .filter(each -> !isWholeBroker || !isSet(each, "disposable"))
-                .toList();
+        return all().stream().filter(each -> !isLeftOut(each)).toList();
+    }
+
+    /** The names of the topics that {@link #withContents} leaves out. */
+    List<String> emptyTopics() {
+        return all().stream().filter(this::isLeftOut).map(Address::name).toList();
+    }
+
+    private boolean isLeftOut(Address address) {
+        return isWholeBroker && isSet(address, "disposable");
     }
 
     boolean isCreatedByMqtt(Address address) {

@@ -133,6 +133,8 @@ public final class Exporter {
         else
             for (Address address : addresses)
                 exported.unlessDeleted(address, () -> exportDestination(address, false, null));
+        // after the topics that are dormant already, because a full window forgets the oldest names
+        if (withDefinitions) write(MqttTransfer.asDormant(exported.emptyTopics()), out);
         if (named.isEmpty() && (isComplete || (withDefinitions && !skipsMqtt)))
             definitions += MqttTransfer.export(client, isComplete, out, skipped);
         write(defined.afterMessages(), out);

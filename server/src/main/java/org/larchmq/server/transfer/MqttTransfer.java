@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.records.RecordBatch;
 import org.larchmq.broker.records.RecordTransfer;
+import org.larchmq.broker.topology.DormantTopics;
 import org.larchmq.message.Names;
 import org.larchmq.routing.Routes;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.operation.DeduplicationOperations;
 import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 
@@ -75,6 +78,15 @@ final class MqttTransfer {
         return lines;
     }
 
+    /** Defines empty topics as dormant, so that an import needs neither a request for each nor room in limits.maxDestinations. */
+    static List<Definition> asDormant(List<String> topics) {
+        return topics.stream()
+                .gather(Gatherers.windowFixed(DeduplicationOperations.PART_IDS))
+                .map(part -> Base64.getEncoder().encodeToString(DormantTopics.encodeOnDemand(part)))
+                .<Definition>map(base64 -> new Definition.RetiredIds(true, base64))
+                .toList();
+    }
+
     private static Map<String, Object> window(String shard, boolean ofNames) {
         Map<String, Object> arguments = Json.of(ShardFields.SHARD, shard);
         if (ofNames) arguments.put("names", true); // release 0.4 lacks the parameter
@@ -86,13 +98,29 @@ final class MqttTransfer {
         for (String shard : shards(client)) {
             Map<String, Object> arguments = window(shard, ids.areNames());
             arguments.put("base64", ids.base64());
-            var result = client.call("mqtt state remember", arguments);
+            Map<String, Object> result;
+            try {
+                result = client.call("mqtt state remember", arguments);
+            } catch (AdminException e) {
+                if (!ids.areNames() || !lacksDormantTopics(e)) throw e;
+                warnings.accept(
+                        "Left out the names of empty and dormant topics, which need feature level 4; they count as"
+                                + " new topics. To add them, upgrade the cluster and import the 'dormant-topics' lines again");
+                continue;
+            }
             if (ImportPass.number(result, "leftOut") > 0) {
                 warnings.accept(
                         "Left out deduplication IDs of deleted MQTT topics, which exceed store.deduplicationMaxIds;"
                                 + " a resend with one of them may be stored again");
             }
         }
+    }
+
+    /** Release 0.3 lacks the operation, and release 0.4 the parameter. A full disk has the same error as a low feature level. */
+    private static boolean lacksDormantTopics(AdminException refusal) {
+        return refusal.error() == AdminError.NOT_FOUND
+                || refusal.error() == AdminError.BAD_REQUEST
+                || refusal.problem().message().contains("needs feature level");
     }
 
     private static List<String> shards(AdminClient client) throws IOException {

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.Leaders;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.records.RecordBatch;
 import org.larchmq.message.DeduplicationId;
 import org.larchmq.protocol.mqtt.MqttTestClient;
@@ -422,6 +424,55 @@ class MqttStateTest {
             ok(target, "destination", "delete", "topic://d.gone", "--dry-run"); // fails for an unknown name
             publishWithIds(target);
             assertThat(target.items("subscription list")).extracting("lag").containsExactly(2L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--definitions", "--complete"})
+    void emptyTopicsOfSeveralShardsExistForClientsAfterAnImport(String option) throws Exception {
+        String file = directory.resolve("all.jsonl").toString();
+        List<String> topics = List.of("topic://a.live", "topic://b.live");
+        try (var main = AdministeredBroker.leader(directory.resolve("main"));
+                var other = main.shard("b", directory.resolve("b"))) {
+            awaitTwoShards(main);
+            ok(main, "placement", "set", "b.>", "--shards=b");
+            for (String topic : topics) ok(main, "destination", "create", topic, "--mqtt");
+            ok(other, "export", option, "--file=" + file);
+        }
+        try (var target = new AdministeredBroker(
+                        directory.resolve("target"), MQTT, "destinations.createOnFirstUse=false")
+                .start()) {
+            ok(target, "import", file);
+            assertThat(target.items("destination list")).isEmpty();
+
+            try (var sensor = connect(target, "sensor")) {
+                for (String topic : List.of("a/live", "b/live"))
+                    sensor.publish(MqttTestClient.Publication.of(topic, "x", 1));
+                assertThatThrownBy(() -> sensor.publish(MqttTestClient.Publication.of("c/new", "x", 1)))
+                        .hasMessageContaining("createOnFirstUse is off");
+            }
+
+            assertThat(target.items("destination list"))
+                    .allSatisfy(row -> assertThat(row).containsEntry("disposable", true))
+                    .extracting("destination")
+                    .containsExactlyInAnyOrderElementsOf(topics);
+        }
+    }
+
+    @Test
+    void anImportLeavesOutEmptyTopicsBelowFeatureLevel4() throws Exception {
+        String file = directory.resolve("all.jsonl").toString();
+        try (var source = new AdministeredBroker(directory.resolve("source")).start()) {
+            ok(source, "destination", "create", "topic://m.live", "--mqtt");
+            ok(source, "destination", "create", "orders");
+            ok(source, "message", "send", "orders", "kept");
+            ok(source, "export", "--definitions", "--file=" + file);
+        }
+        try (var target = new AdministeredBroker(directory.resolve("target")).start()) {
+            Leaders.limitFeatureLevel(target.broker(), FeatureLevel.V3);
+
+            assertThat(ok(target, "import", file).err()).contains("Left out the names of empty and dormant topics");
+            assertThat(target.unsettled("orders")).isOne();
         }
     }
 
