@@ -7829,6 +7829,7 @@ components:
       - sizeBytes
       - since
       - truncated
+      - wildcard
       properties:
         destination:
           type: string
@@ -7842,6 +7843,8 @@ components:
           type: string
           format: date-time
         truncated:
+          type: boolean
+        wildcard:
           type: boolean
         shard:
           type: string

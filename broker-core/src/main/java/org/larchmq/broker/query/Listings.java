@@ -161,7 +161,8 @@ public final class Listings {
                 retention.messages(),
                 retention.bytes(),
                 Instant.ofEpochMilli(retention.sinceMillis()),
-                retention.isTruncated());
+                retention.isTruncated(),
+                retention.destination().isPattern());
     }
 
     /** Returns the message lists of permanent destinations from a key on. The total counts the messages of all those lists. */

@@ -434,8 +434,15 @@ public interface Views {
      *
      * @param since the instant from which a replay is complete
      * @param truncated whether expiry, a broker-wide bound or a filling disk has cut it shorter than its settings
+     * @param wildcard whether it is a pattern, which the name does not tell: a topic can have the same one
      */
-    record RetentionView(String destination, long messages, long sizeBytes, Instant since, boolean truncated) {}
+    record RetentionView(
+            String destination, long messages, long sizeBytes, Instant since, boolean truncated, boolean wildcard) {
+        /** For a queue or topic. */
+        public RetentionView(String destination, long messages, long sizeBytes, Instant since, boolean truncated) {
+            this(destination, messages, sizeBytes, since, truncated, false);
+        }
+    }
 
     record SettingView(String name, String value, String origin) {}
 

@@ -50,7 +50,7 @@ final class ReplayOperations {
             .first("destination")
             .sum("messages", "sizeBytes")
             .latest("since") // a replay is complete only within the range of every partition
-            .anyTrue("truncated")
+            .anyTrue("truncated", "wildcard")
             .build();
 
     private ReplayOperations() {}

@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -35,7 +34,7 @@ import org.larchmq.server.transfer.Definition.Setting;
 record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterMessages) {
     /** An export of the whole broker includes the settings that match none of the destinations. */
     static DefinitionExport read(
-            AdminClient client, ExportedDestinations exported, Set<Address> withRetention, boolean withMqtt)
+            AdminClient client, ExportedDestinations exported, Retentions retentions, boolean withMqtt)
             throws IOException {
         List<Address> destinations = exported.withContents();
         List<Setting> settings = runTimeSettings(client).stream()
@@ -56,15 +55,15 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
         settings.forEach(each -> (each.name().startsWith("limit.") ? after : before).add(each));
         for (Address address : destinations) {
             exported.unlessDeleted(address, () -> {
-                if (withRetention.contains(address)) before.addAll(otherRetention(client, address, settings));
+                if (retentions.contains(address)) before.addAll(otherRetention(client, address, settings));
                 List<Map<String, Object>> subscriptions = PageCursor.durableSubscriptions(client, address).stream()
                         .filter(row -> withMqtt || !MqttTransfer.isSubscription(row.get("name")))
                         .toList();
                 // a pattern comes with its subscriptions, but its retention outlives them
-                if (!isPattern(address) || (subscriptions.isEmpty() && withRetention.contains(address)))
+                if (!isPattern(address) || (subscriptions.isEmpty() && retentions.contains(address)))
                     before.add(new Definition.Destination(
                             address,
-                            isPattern(address),
+                            retentions.patterns().contains(address),
                             hasOffsets(client, address),
                             exported.isCreatedByMqtt(address)));
                 for (Map<String, Object> row : subscriptions) before.add(subscription(address, row));

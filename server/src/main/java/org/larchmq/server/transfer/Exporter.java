@@ -119,17 +119,17 @@ public final class Exporter {
             if (!address.isTopic() || !GroupTopicNames.isDeadLetters(address.name())) continue;
             if (isComplete || !PageCursor.backlogs(client, address).isEmpty()) deadLetterTopics.add(address.name());
         }
-        Map<Address, Object> retainedSince = withDefinitions || isComplete ? retainedSince(named) : Map.of();
+        Retentions retentions = withDefinitions || isComplete ? Retentions.read(client, named) : Retentions.NONE;
         skipsMqtt = withDefinitions && (!named.isEmpty() || MqttTransfer.isForbidden(client));
         DefinitionExport defined = withDefinitions
-                ? DefinitionExport.read(client, exported, retainedSince.keySet(), !skipsMqtt)
+                ? DefinitionExport.read(client, exported, retentions, !skipsMqtt)
                 : new DefinitionExport(List.of(), List.of());
         write(defined.beforeMessages(), out);
         definedSubscriptions = withDefinitions ? new HashSet<>() : null;
         for (Definition each : defined.beforeMessages()) {
             if (each instanceof Definition.Subscription subscription) markDefined(subscription);
         }
-        if (isComplete) exportCompletely(exported, retainedSince);
+        if (isComplete) exportCompletely(exported, retentions.since());
         else
             for (Address address : addresses)
                 exported.unlessDeleted(address, () -> exportDestination(address, false, null));
@@ -163,19 +163,6 @@ public final class Exporter {
     private boolean markDefined(Definition.Subscription subscription) {
         return definedSubscriptions != null
                 && definedSubscriptions.add(List.of(subscription.clientId(), subscription.name()));
-    }
-
-    /** Asks only the shards of the named destinations, because others may be down. */
-    private Map<Address, Object> retainedSince(List<Address> named) throws IOException {
-        List<Map<String, Object>> filters = named.isEmpty()
-                ? List.of(Map.of())
-                : named.stream().map(address -> Json.of("destination", address)).toList();
-        Map<Address, Object> since = new HashMap<>();
-        for (Map<String, Object> only : filters) {
-            for (Map<String, Object> row : new PageCursor(client, "destination retention", only).remaining())
-                since.put(Address.parse(String.valueOf(row.get("destination"))), row.get("since"));
-        }
-        return since;
     }
 
     /**

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -229,6 +230,32 @@ class ExportImportTest {
 
             for (String topic : topics)
                 assertThat(all.receive(60_000).getJMSDestination()).hasToString("topic://" + topic);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyARealPatternRetainsOtherTopicsAfterAnImport(boolean isLiteral) throws Exception {
+        String topic = "topic://l.*";
+        ok(broker.larchmq("destination", "set", topic, "retention.time", "1d"));
+        broker.ownerClient().call("subscription create", Map.of("topic", topic, "name", "all", "literal", isLiteral));
+        ok(broker.larchmq("destination", "create", "topic://l.a"));
+        ok(broker.larchmq("message", "send", isLiteral ? topic : "topic://l.a", "old"));
+        ok(broker.larchmq("subscription", "delete", "all", "--yes"));
+
+        for (Path file : List.of(export(broker, "--complete"), export(broker, topic, "--complete"))) {
+            try (var target = new AdministeredBroker(directory.resolve("target-" + file.getFileName())).start()) {
+                ok(target.larchmq("import", file.toString(), "--dry-run"));
+                ok(target.larchmq("import", file.toString()));
+                ok(target.larchmq("destination", "create", "topic://l.z"));
+                ok(target.larchmq("message", "send", "topic://l.z", "new"));
+
+                assertThat(Files.readAllLines(export(target, topic, "--retained")))
+                        .hasSize(isLiteral ? 1 : 2)
+                        .first()
+                        .asString()
+                        .contains("\"body\":\"old\"");
+            }
         }
     }
 
