@@ -115,6 +115,8 @@ public final class ObjectTrust {
                     new MessageFormatException(filter.describe(e), ClientError.UNTRUSTED_CLASS.text()), e);
         } catch (IOException | ClassNotFoundException | RuntimeException e) {
             throw cannotBeDeserialized(e);
+        } catch (StackOverflowError e) {
+            throw JmsErrors.messageFormat("the object is nested too deeply for this thread's stack; raise -Xss");
         } catch (InternalError e) { // the JDK's answer to an immutable map whose bytes are damaged
             InvalidObjectException damaged = new InvalidObjectException(e.getMessage());
             damaged.initCause(e);
@@ -130,15 +132,16 @@ public final class ObjectTrust {
             throw cannotBeDeserialized(e);
         }
         if (values <= MAX_VALUES_WITH_HASHED) return;
-        throw new MessageFormatException(refusal(TOO_MUCH_WITH_HASHED), ClientError.UNTRUSTED_CLASS.text());
+        throw new MessageFormatException(
+                refusal(TOO_MUCH_WITH_HASHED, "java.util"), ClientError.UNTRUSTED_CLASS.text());
     }
 
     private static JMSException cannotBeDeserialized(Exception e) {
         return JmsErrors.withCause(JmsErrors.messageFormat("the object cannot be deserialized: " + e), e);
     }
 
-    private static String refusal(String refused) {
-        return refused + " is not deserialized. To trust it, add its package to the option trustedPackages";
+    private static String refusal(String refused, String toTrust) {
+        return refused + " is not deserialized. To trust it, add " + toTrust + " to the option trustedPackages";
     }
 
     /** Checks the classes of one object, and remembers why it has refused one. */
@@ -153,14 +156,20 @@ public final class ObjectTrust {
 
         @Override
         public Status checkInput(FilterInfo info) {
-            if (info.depth() > MAX_DEPTH || info.references() > MAX_REFERENCES || info.arrayLength() > bytes) {
-                refused = "an object with more than " + MAX_DEPTH + " levels or " + MAX_REFERENCES + " parts";
+            if (info.arrayLength() > bytes) {
+                refused =
+                        "the object is not deserialized, because one of its arrays is longer than its serialized form";
+                return Status.REJECTED;
+            }
+            if (!trustsAll && (info.depth() > MAX_DEPTH || info.references() > MAX_REFERENCES)) {
+                refused = refusal(
+                        "an object with more than " + MAX_DEPTH + " levels or " + MAX_REFERENCES + " parts", "*");
                 return Status.REJECTED;
             }
             Class<?> type = info.serialClass();
             if (type == null) return Status.UNDECIDED;
             if (!isTrusted(type)) {
-                refused = "class " + type.getName();
+                refused = refusal("class " + type.getName(), "its package");
                 return Status.REJECTED;
             }
             return Status.ALLOWED;
@@ -172,7 +181,7 @@ public final class ObjectTrust {
                         + e.getMessage();
             }
             if (refused == null) return "the object does not fit its class: " + e.getMessage();
-            return refusal(refused);
+            return refused;
         }
     }
 

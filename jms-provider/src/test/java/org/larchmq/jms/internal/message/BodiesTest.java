@@ -417,6 +417,22 @@ class BodiesTest {
                 .isInstanceOf(MessageFormatException.class);
     }
 
+    @Test
+    void aDeepOrLargeObjectIsDeserializedOnceEverythingIsTrusted() throws Exception {
+        for (Object object : List.of(nested(101, 1), new ArrayList<>(Collections.nCopies(1_100_000, 1)))) {
+            ByteArrayOutputStream written = new ByteArrayOutputStream();
+            try (ObjectOutputStream out = new ObjectOutputStream(written)) {
+                out.writeObject(object);
+            }
+            byte[] bytes = written.toByteArray();
+
+            assertThatThrownBy(() -> new ObjectTrust(List.of("java.util")).deserialize(bytes))
+                    .hasMessageContaining("add * to the option trustedPackages");
+            assertThat(new ObjectTrust(List.of("*")).deserialize(bytes).equals(object))
+                    .isTrue();
+        }
+    }
+
     /** The JDK answers such bytes with an InternalError. */
     @Test
     void anImmutableMapWithAKeyAndNoValueIsRefused() throws Exception {
