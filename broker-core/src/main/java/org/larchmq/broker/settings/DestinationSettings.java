@@ -251,7 +251,8 @@ public final class DestinationSettings {
     public static final DestinationSetting<Long> RETENTION_TIME = add(new DestinationSetting<>(
             "retention.time",
             "none",
-            "How long persistent messages that arrive from now on are kept for replay, for example 7d. A"
+            "How long persistent messages are kept for replay, for example 7d. Turning it on covers only new"
+                    + " messages, but lowering it also deletes retained ones. A"
                     + " size bound, a filling disk or a message's expiry can shorten it. RocketMQ topics default to"
                     + " 3d.",
             DestinationSettings::durationOrNone));
