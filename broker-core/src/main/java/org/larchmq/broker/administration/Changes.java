@@ -486,6 +486,11 @@ public final class Changes {
         return committed(() -> importer.importRetiredIds(fingerprints));
     }
 
+    /** Returns what {@link #importDormantTopics} takes for these on-demand topics. Any thread may call it. */
+    public static byte[] encodeDormantTopics(List<String> names) {
+        return DormantTopics.encodeOnDemand(names);
+    }
+
     /** See {@link DormantTopics#importNames}. It leaves out none, and so completes with 0. */
     public CompletableFuture<Long> importDormantTopics(byte[] fingerprints) {
         return committed(() -> {

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.administration.Changes;
 import org.larchmq.broker.records.RecordBatch;
 import org.larchmq.broker.records.RecordTransfer;
-import org.larchmq.broker.topology.DormantTopics;
 import org.larchmq.message.Names;
 import org.larchmq.routing.Routes;
 import org.larchmq.server.json.Json;
@@ -82,7 +82,7 @@ final class MqttTransfer {
     static List<Definition> asDormant(List<String> topics) {
         return topics.stream()
                 .gather(Gatherers.windowFixed(DeduplicationOperations.PART_IDS))
-                .map(part -> Base64.getEncoder().encodeToString(DormantTopics.encodeOnDemand(part)))
+                .map(part -> Base64.getEncoder().encodeToString(Changes.encodeDormantTopics(part)))
                 .<Definition>map(base64 -> new Definition.RetiredIds(true, base64))
                 .toList();
     }
