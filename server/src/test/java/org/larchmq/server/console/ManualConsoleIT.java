@@ -51,6 +51,8 @@ class ManualConsoleIT extends ConsoleFixture {
         assertThat(firstResult("TTL")).isEqualTo(root + "glossary.html#ref-TTL");
         assertThat(firstResult("STOMP")).isEqualTo(root + "develop/protocols/stomp.html");
         assertThat(firstResult("Connection refused")).startsWith(root + "operate/troubleshooting.html");
+        assertThat(firstResult("docker connection refused")).startsWith(root + "operate/troubleshooting.html");
+        assertThat(firstResult("max message size")).startsWith(root + "operate/troubleshooting.html");
         assertThat(firstResult("delete queue")).startsWith(root + "operate/administration.html");
         assertThat(firstResult("SpringBootTest")).startsWith(root + "develop/testing.html");
         assertThat(firstResult("JmsListener topic")).startsWith(root + "develop/spring.html");
