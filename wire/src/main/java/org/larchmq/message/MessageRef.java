@@ -61,6 +61,12 @@ public final class MessageRef {
         return MessageLayout.isPersistent(buffer, at);
     }
 
+    /** Sets the flag in the underlying buffer. */
+    public void makePersistent() {
+        int flagsAt = at + MessageLayout.FLAGS;
+        buffer.put(flagsAt, (byte) (buffer.get(flagsAt) | MessageLayout.FLAG_PERSISTENT));
+    }
+
     /** Whether the body is elsewhere in the log; see {@link MessageLayout#FLAG_LARGE}. */
     public boolean isLarge() {
         return MessageLayout.isLarge(buffer, at);

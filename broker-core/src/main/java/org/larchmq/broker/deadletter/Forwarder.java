@@ -254,9 +254,10 @@ public final class Forwarder {
                 failed.redriven());
     }
 
-    /** Copies a dead letter to its group's dead-letter topic. */
+    /** Copies a dead letter to its group's dead-letter topic, which would not retain a non-persistent copy. */
     public void publishDeadLetter(StoredPayload stored, Destination topic) {
         checkRoom();
+        stored.message().makePersistent();
         append(stored, new Target(topic, 0), new Detour(0, Detour.IN_MEMORY, givenUpBy(stored), stored.trail()));
     }
 

@@ -8,7 +8,6 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.VolatileBacklog;
-import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +39,7 @@ final class PersistenceRule {
     void apply(Destination destination, MessageRef message) {
         if (message.isPersistent() || !isSetAnywhere() || destination.kind().isTemporary()) return;
         if (policy.of(destination, DestinationSettings.PERSISTENCE) != DestinationSettings.Persistence.ALWAYS) return;
-        makePersistent(message);
-    }
-
-    static void makePersistent(MessageRef message) {
-        int flagsAt = message.at() + MessageLayout.FLAGS;
-        message.buffer().put(flagsAt, (byte) (message.buffer().get(flagsAt) | MessageLayout.FLAG_PERSISTENT));
+        message.makePersistent();
     }
 
     private boolean isSetAnywhere() {

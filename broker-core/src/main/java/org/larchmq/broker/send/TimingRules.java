@@ -58,7 +58,7 @@ public final class TimingRules {
         if (found.cancel() != null)
             message.buffer().putLong(message.at() + MessageLayout.DELIVERY_TIME, DELIVERY_TIME_OF_CANCEL);
         // a crash that lost a timer would not bring back the one that it has replaced
-        PersistenceRule.makePersistent(message);
+        message.makePersistent();
         return null;
     }
 

@@ -151,6 +151,16 @@ class RetryTopicTest extends PositionedOrders {
     }
 
     @Test
+    void deadLetterTopicRetainsTheCopyOfANonPersistentMessage() {
+        open(GROUP);
+        send(message().persistent(false));
+        fail("orders", 0, 1, 0);
+        pass(1_000);
+        losePower();
+        assertThat(counts(DEAD_LETTERS)).containsExactly(1);
+    }
+
+    @Test
     void redriveReachesOnlyTheGroupWithAFreshCount() {
         set("redelivery.delays", "2s");
         set("redelivery.deadLetterQueue", "own");
