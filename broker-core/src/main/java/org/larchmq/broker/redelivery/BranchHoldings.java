@@ -210,7 +210,7 @@ public final class BranchHoldings {
             Map.Entry<Consumer.Identity, Settling.Received> next =
                     last.entrySet().iterator().next();
             Settling.Received message = next.getValue();
-            redeliveries.attemptFailed(message.waiting(), Redeliveries.Attempt.OF_A_BRANCH);
+            redeliveries.attemptFailed(message.waiting(), Redeliveries.Attempt.OF_A_LOST_BRANCH);
             last.remove(next.getKey());
         }
         branchKeys.removeUnlogged(this);

@@ -48,6 +48,7 @@ public final class Redeliveries {
     private static final String SEND_REFUSED = "the broker refused a send of its transaction";
     private static final String PAUSED = "its consumer has paused the deliveries";
     private static final String CONNECTION_LOST = "the consumer's connection was lost";
+    private static final String BRANCH_LOST = "its transaction was abandoned";
 
     private final ShardState state;
     private final Journal journal;
@@ -67,6 +68,7 @@ public final class Redeliveries {
      */
     record Attempt(Consumer consumer, OnReturn said, boolean isLogged) {
         static final Attempt OF_A_BRANCH = new Attempt(null, OnReturn.NOTHING_SAID, false);
+        static final Attempt OF_A_LOST_BRANCH = new Attempt(null, OnReturn.causedBy(BRANCH_LOST), false);
         static final Attempt LOGGED = new Attempt(null, OnReturn.NOTHING_SAID, true);
 
         String describeConsumer() {
@@ -326,7 +328,7 @@ public final class Redeliveries {
     private Attempt withNote(WaitingMessage message, Attempt attempt) {
         if (attempt.consumer != null) return attempt;
         OnReturn note = BranchNotes.get(feeds.apply(message.subscription()), message.place());
-        return new Attempt(null, note, attempt.isLogged);
+        return note.equals(OnReturn.NOTHING_SAID) ? attempt : new Attempt(null, note, attempt.isLogged);
     }
 
     /**

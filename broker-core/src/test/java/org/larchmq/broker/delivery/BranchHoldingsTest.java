@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.redelivery.BranchHoldings;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.StoreException;
 
 class BranchHoldingsTest {
@@ -71,6 +74,28 @@ class BranchHoldingsTest {
         assertThat(orders.logged(4).attempts(2)).isEqualTo(1);
         fixture.redeliveries.giveBack(consumer, 1, 100, false);
         assertThat(fixture.receive("orders")).containsExactly("1x2", "2x2", "3x2", "4x1", "5x1");
+    }
+
+    @Test
+    void deadLetterOfALostBranchHasACause() {
+        fixture.send(orders, 1);
+        for (int attempt = 0; attempt < SimulatedBroker.MAX_DELIVERIES; attempt++) {
+            consumer = fixture.consumer(orders, "");
+            Settling acknowledged = fixture.delivery.feeds().newSettling();
+            acknowledged.acknowledge(consumer, 1, 1);
+            BranchHoldings branch = fixture.delivery.newBranchHoldings();
+            branch.takeOver(acknowledged);
+            leave();
+            branch.giveBackLost();
+            fixture.run();
+        }
+
+        SimulatedClient reader = fixture.broker.connect();
+        reader.consume(1, DestinationKind.QUEUE, "DLQ", "", 1, reply -> {});
+        fixture.broker.run();
+        assertThat(reader.deliveries)
+                .extracting(delivery -> delivery.trail().cause())
+                .containsExactly("its transaction was abandoned");
     }
 
     @Test
