@@ -17,7 +17,8 @@ public record ReceiptRequest(ReceiptHandle handle, Action action, long invisible
     /** The answer if no session of the user holds the delivery. */
     public static final Answer.Refused STALE = new Answer.Refused(
             ErrorCode.CONSUMER_UNKNOWN,
-            "the receipt handle has expired, so the message is delivered again; settle it within its invisible duration");
+            "the receipt handle has expired, so the message is delivered again; a handle ends with its invisible"
+                    + " duration, or when the broker restarts or its leader changes");
 
     /** What happens to the delivery. */
     public enum Action {
