@@ -132,6 +132,11 @@ public final class AccessRules {
         return bindings.rolesOf(identity);
     }
 
+    /** Whether one of these CAs is blocked. As with a bound CA, its certificates then replace no local user's password. */
+    public boolean hasBlockedCa(Set<String> subjects) {
+        return subjects.stream().anyMatch(subject -> blocked.contains(Identity.Source.CA + ":" + subject));
+    }
+
     /** Says why these rules do not admit an external identity, which then has no role at all. Empty if they do. */
     public Optional<String> refusalOf(Identity identity) {
         if (!identity.isExternal() || !givenRoles(identity).isEmpty()) return Optional.empty();
@@ -401,11 +406,20 @@ public final class AccessRules {
 
     /** Gives a role to the members of an external group. The caller normalizes a DN; see {@link Role#bindings}. */
     public AccessRules bind(String role, String binding) {
-        return with(role(role).withBinding(binding));
+        AccessRules bound = with(role(role).withBinding(binding));
+        return isOfCa(binding) && blocked.contains(binding) ? bound.unblock(binding) : bound;
     }
 
+    /** A CA that loses its last binding is blocked, because it may still be trusted; see {@link #hasBlockedCa}. */
     public AccessRules unbind(String role, String binding) {
-        return with(role(role).withoutBinding(binding));
+        AccessRules unbound = with(role(role).withoutBinding(binding));
+        boolean isLast =
+                unbound.roles().stream().noneMatch(each -> each.bindings().contains(binding));
+        return isOfCa(binding) && isLast ? unbound.block(binding.strip()) : unbound;
+    }
+
+    private static boolean isOfCa(String binding) {
+        return Binding.parse(binding).source() == Identity.Source.CA;
     }
 
     private AccessRules with(Role role) {

@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The names of external users that are refused, in any spelling that {@link AccessNames#fold} treats as equal. Immutable. */
+/**
+ * The names of external users that are refused, in any spelling that {@link AccessNames#fold} treats as equal, and the CAs that
+ * were unbound, as {@code ca:SUBJECT}. Immutable.
+ */
 @NullMarked
 public final class BlockList {
     public static final BlockList EMPTY = of(List.of());

@@ -7,7 +7,6 @@ import java.util.stream.Collectors;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.User;
-import org.larchmq.server.operation.LoginOperations;
 import org.larchmq.server.security.Bindings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -88,8 +87,7 @@ final class RoleCommand extends GroupCommand {
     static final class Unbind extends OnBinding {
         @Override
         void run(RuleEditor editor) throws IOException {
-            editor.unbind(role, binding());
-            say(LoginOperations.describeUnbind(role, binding()));
+            say(editor.unbind(role, binding()));
         }
     }
 

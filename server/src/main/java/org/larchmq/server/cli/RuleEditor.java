@@ -34,5 +34,6 @@ interface RuleEditor {
     /** Adds a normalized binding, and returns what to tell the operator. */
     String bind(String role, String binding) throws IOException;
 
-    void unbind(String role, String binding) throws IOException;
+    /** Removes a normalized binding, and returns what to tell the operator. */
+    String unbind(String role, String binding) throws IOException;
 }

@@ -104,8 +104,9 @@ final class RulesInFile implements RuleEditor {
     }
 
     @Override
-    public void unbind(String role, String binding) {
+    public String unbind(String role, String binding) {
         change("role.unbind", role, binding, rules -> rules.unbind(role, binding));
+        return LoginOperations.describeUnbind(role, binding);
     }
 
     private void change(String action, String target, String detail, UnaryOperator<AccessRules> change) {

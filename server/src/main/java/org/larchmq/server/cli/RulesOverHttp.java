@@ -118,8 +118,9 @@ record RulesOverHttp(AdminClient client, Consumer<String> incomplete) implements
     }
 
     @Override
-    public void unbind(String role, String binding) throws IOException {
-        change("role unbind", Map.of("role", role, "group", binding));
+    public String unbind(String role, String binding) throws IOException {
+        return (String)
+                change("role unbind", Map.of("role", role, "group", binding)).get("summary");
     }
 
     private Map<String, Object> change(String operation, Map<String, Object> arguments) throws IOException {

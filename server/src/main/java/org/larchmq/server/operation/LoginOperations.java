@@ -105,8 +105,8 @@ public final class LoginOperations {
     public static String describeUnbind(String role, String binding) {
         return "Unbound role '" + role + "' from " + binding
                 + (Bindings.sourceOf(binding) == Source.CA
-                        ? ". Warning: if that CA now has no role, remove it from tls.trust. Otherwise its certificates"
-                                + " log in as the local users of the same names, without their passwords"
+                        ? ". If that CA now has no role, 'larchmq user blocked' lists it, and its certificates log in"
+                                + " only as local users who have no password. To end that too, remove it from tls.trust"
                         : "");
     }
 

@@ -4,6 +4,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class CertificateLogins {
 
     private final @Nullable SubjectPattern pattern;
     private final @Nullable CurrentTls trust;
+    private final Set<Set<String>> loggedIssuers = ConcurrentHashMap.newKeySet();
     private volatile TrustedAuthorities authorities = TrustedAuthorities.NONE;
     private List<X509Certificate> loaded = List.of(); // guarded by this
 
@@ -56,7 +58,7 @@ public final class CertificateLogins {
 
     /**
      * A bound CA issues names that no administrator has seen, so its certificates never stand for a local user who has a password.
-     * Such a name, like a blocked one, yields an identity that the rules refuse.
+     * Neither do those of a CA that was unbound. Such a name, like a blocked one, yields an identity that the rules refuse.
      */
     Optional<Identity> identityOf(List<X509Certificate> chain, AccessRules rules) {
         if (pattern == null || chain.isEmpty()) return Optional.empty();
@@ -65,17 +67,32 @@ public final class CertificateLogins {
             // unbound one
             Optional<User> local = rules.findUser(name).filter(user -> trust == null || authorities.vouchesFor(chain));
             if (local.isPresent() && local.get().verifier().isEmpty()) return Optional.of(Identity.local(name));
-            return external(name, chain, rules).or(() -> local.map(user -> Identity.local(name)));
+            Set<String> issuers =
+                    local.isPresent() || rules.hasBindings(Identity.Source.CA) ? authorities.above(chain) : Set.of();
+            Optional<Identity> external = external(name, issuers, rules);
+            if (external.isPresent() || local.isEmpty()) return external;
+            logReplacedPassword(name, issuers);
+            return Optional.of(Identity.local(name));
         });
     }
 
+    /** An edit of the users file, or a restore, can remove a binding without blocking its CA. */
+    private void logReplacedPassword(String user, Set<String> issuers) {
+        if (issuers.isEmpty() || !loggedIssuers.add(issuers)) return;
+        LOG.warn(
+                "LMQ422 A certificate of {} can log in as the local user '{}' without that user's password, because no"
+                        + " role is bound to its CA. Remedy: if that is not intended, remove the CA from tls.trust",
+                issuers.stream().sorted().collect(Collectors.joining("' and 'ca:", "'ca:", "'")),
+                user);
+    }
+
     /** The identity has no subject, so that a device keeps its sessions when it gets a new certificate, also from another CA. */
-    private Optional<Identity> external(String name, List<X509Certificate> chain, AccessRules rules) {
-        Set<String> issuers = rules.hasBindings(Identity.Source.CA) ? authorities.above(chain) : Set.of();
+    private static Optional<Identity> external(String name, Set<String> issuers, AccessRules rules) {
         try {
             return Optional.of(new Identity(name, Identity.Source.CA, "", issuers, Long.MAX_VALUE))
                     .filter(identity -> !rules.boundRoles(identity).isEmpty()
-                            || rules.blocked().contains(name));
+                            || rules.blocked().contains(name)
+                            || (rules.isLocalName(name) && rules.hasBlockedCa(issuers)));
         } catch (IllegalArgumentException reservedName) {
             return Optional.empty();
         }

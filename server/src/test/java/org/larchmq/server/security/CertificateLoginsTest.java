@@ -3,6 +3,10 @@ package org.larchmq.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +26,7 @@ import org.larchmq.server.config.Configuration;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.tls.TlsFiles;
+import org.slf4j.LoggerFactory;
 
 /** A handshake can be older or newer than the trust file that the logins have read. */
 class CertificateLoginsTest {
@@ -83,6 +88,61 @@ class CertificateLoginsTest {
 
             assertThatThrownBy(() -> client.logIn("", "")).isInstanceOfAny(AdminException.class, IOException.class);
         }
+    }
+
+    @Test
+    void unbindingACaAdmitsNobodyNew() throws Exception {
+        TestCertificate factory = DEVICES.subordinate("CN=Factory");
+        CertificateLogins logins =
+                loginsTrusting(DEVICES.certificatePem() + factory.certificatePem() + OFFICE.certificatePem());
+        AccessRules unbound = RulesYaml.parse(RulesYaml.format(AccessRules.of(List.of(), RULES.roles())
+                        .unbind("device", "ca:cn=devices")))
+                .withUser("root", user -> RULES.user("root"))
+                .withUser("backend", user -> user);
+
+        for (TestCertificate issuer : List.of(DEVICES, factory)) {
+            assertThat(logins.identityOf(issuer.issue("root").chain(), unbound).flatMap(unbound::refusalOf))
+                    .isPresent();
+            assertThat(logins.identityOf(issuer.issue("backend").chain(), unbound))
+                    .contains(Identity.local("backend"));
+            assertThat(logins.identityOf(issuer.issue("pump").chain(), unbound)).isEmpty();
+        }
+        assertThat(logins.identityOf(OFFICE.issue("root").chain(), unbound)).contains(Identity.local("root"));
+        assertThat(logins.identityOf(DEVICES.issue("root").chain(), unbound.unblock("ca:CN=Devices")))
+                .contains(Identity.local("root"));
+    }
+
+    @Test
+    void aCaIsBlockedOnlyWhileItHasNoBinding() {
+        AccessRules twice = RULES.bind("viewer", "ca:cn=devices").bind("viewer", "oidc:staff");
+
+        assertThat(twice.unbind("viewer", "ca:cn=devices").unbind("viewer", "oidc:staff"))
+                .isEqualTo(RULES);
+        assertThat(RULES.unbind("device", "ca:cn=devices").blocked().names()).containsExactly("ca:cn=devices");
+        assertThat(RULES.unbind("device", "ca:cn=devices").bind("device", "ca:cn=devices"))
+                .isEqualTo(RULES);
+    }
+
+    /** A binding can also disappear with an edit of the users file, or with a restore. */
+    @Test
+    void aCaWhoseCertificatesReplacePasswordsIsLoggedOnce() throws Exception {
+        CertificateLogins logins = loginsTrusting(DEVICES.certificatePem() + OFFICE.certificatePem());
+        Logger logger = (Logger) LoggerFactory.getLogger(CertificateLogins.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            for (String user : List.of("backend", "root", "root")) {
+                for (TestCertificate issuer : List.of(DEVICES, OFFICE))
+                    logins.identityOf(issuer.issue(user).chain(), RULES);
+            }
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+
+        assertThat(log.list).singleElement().asString().contains("LMQ422", "ca:cn=office", "'root'");
     }
 
     @Test

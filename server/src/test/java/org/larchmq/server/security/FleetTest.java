@@ -262,7 +262,12 @@ class FleetTest {
         assertThat(wall.call("destination list", Map.of())).containsKey("items");
         assertThatThrownBy(() -> wall.call("role add", Map.of("role", "own")))
                 .hasMessageContaining("user 'wall' may not");
-        assertThat(run("role", "unbind", "viewer", office)).contains("Warning", "remove it from tls.trust");
+        main.call("user set", "user", "root", "password", "a long password", "roles", List.of("admin"));
+        assertThat(run("role", "unbind", "viewer", office)).contains("user blocked", "tls.trust");
+        assertThatThrownBy(() -> logInOverHttp(OFFICE.issue("root"))).isInstanceOf(AdminException.class);
+        run("user", "unblock", office);
+        assertThat(logInOverHttp(OFFICE.issue("root")).call("role list", Map.of()))
+                .containsKey("items");
         assertThatThrownBy(() -> wall.call("destination list", Map.of())).isInstanceOf(AdminException.class);
     }
 
