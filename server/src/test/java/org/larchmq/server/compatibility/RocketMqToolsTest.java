@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.protocol.edge.Refusals;
+import org.larchmq.protocol.rocketmq.admin.TopicAdmin;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.json.Json;
 import org.slf4j.LoggerFactory;
@@ -82,6 +83,43 @@ class RocketMqToolsTest {
         grant("manage");
         call(UPDATE_TOPIC, "writeQueueNums", 2);
         assertThat(call(ROUTE)).contains("\"writeQueueNums\":2");
+    }
+
+    @Test
+    void liftingReadOnlyIsLogged() throws IOException {
+        grant("all");
+        Logger logger = (Logger) LoggerFactory.getLogger(TopicAdmin.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            call(UPDATE_TOPIC, "perm", 6);
+            broker.call("destination set", "destination", "topic://" + name, "setting", "readOnly", "value", "true");
+            call(UPDATE_TOPIC, "perm", 6);
+            call(UPDATE_TOPIC, "perm", 6);
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+
+        assertThat(call(ROUTE)).contains("\"perm\":6");
+        assertThat(log.list).singleElement().asString().contains("LMQ296", name);
+    }
+
+    @Test
+    void aLiftedReadOnlyDoesNotHideALaterPattern() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC, "perm", 4);
+        call(UPDATE_TOPIC, "perm", 6);
+        broker.call("destination set", "destination", "topic://*", "setting", "readOnly", "value", "true");
+        try {
+            assertThat(call(ROUTE)).contains("\"perm\":4");
+            call(UPDATE_TOPIC, "perm", 6);
+            assertThat(call(ROUTE)).contains("\"perm\":6");
+        } finally {
+            broker.call("destination unset", "destination", "topic://*", "setting", "readOnly");
+        }
     }
 
     @Test

@@ -62,6 +62,10 @@ public final class AdminSession {
         return administration.apply(caller);
     }
 
+    String describeCaller() {
+        return caller.who() + " at " + caller.address();
+    }
+
     boolean may(Permission permission, String topic) {
         return access.rules().allows(caller, permission, DestinationKind.TOPIC, topic);
     }

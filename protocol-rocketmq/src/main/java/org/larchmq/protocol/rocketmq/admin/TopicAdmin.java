@@ -17,10 +17,14 @@ import org.larchmq.protocol.rocketmq.admin.BrokerAdministration.TopicSubscriptio
 import org.larchmq.protocol.rocketmq.client.Topics;
 import org.larchmq.protocol.rocketmq.message.Json;
 import org.larchmq.routing.GroupTopicNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Describes, creates, changes and deletes topics. */
 @NullMarked
 public final class TopicAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
+
     private static final int READ = 4, READ_WRITE = 6;
 
     /** The dashboard sets this bit by default. It matters only on the template of new topics, which we do not have. */
@@ -193,8 +197,22 @@ public final class TopicAdmin {
             if (session.broker().isOverridden(topic, TopicCatalog.QUEUES)) session.require(Permission.MANAGE, topic);
             session.broker().set(topic, TopicCatalog.QUEUES, Long.toString(queues));
         }
-        if (perm != perm(layout)) session.broker().set(topic, READ_ONLY, Boolean.toString(perm == READ));
+        if (perm == READ && !layout.isReadOnly()) session.broker().set(topic, READ_ONLY, "true");
+        if (perm == READ_WRITE && layout.isReadOnly()) makeWritable(topic);
         return queues + " write queues, perm " + perm;
+    }
+
+    /** It is logged, because a tool's request cannot be told from the createTopic call of a starting application. */
+    private void makeWritable(String topic) {
+        BrokerAdministration broker = session.broker();
+        broker.unset(topic, READ_ONLY); // a needless 'false' would hide the rules that an operator adds later
+        if (Boolean.parseBoolean(broker.setting(topic, READ_ONLY))) broker.set(topic, READ_ONLY, "false");
+        LOG.warn(
+                "LMQ296 The topic '{}' is no longer read-only, after a RocketMQ updateTopic or createTopic request of {}."
+                        + " Remedy: if that is not intended, set readOnly again with `larchmq destination set`, and revoke"
+                        + " the permission 'manage' from applications that call createTopic",
+                topic,
+                session.describeCaller());
     }
 
     /** Deletes a topic with its groups' subscriptions. A missing topic counts as deleted, so the request can be repeated. */
