@@ -11,6 +11,7 @@ import org.larchmq.broker.commit.Timings;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.find.Finder;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.placement.PlacementAdmin;
 import org.larchmq.broker.placement.UnreachableData;
 import org.larchmq.broker.policy.MissingSettings;
@@ -217,7 +218,17 @@ public final class Administrator {
                         (long) state.branches().size() + state.halves().size(),
                         timings.snapshot(),
                         missingSettings.warning(),
-                        DeferredListing.warning(state, shard.clock().currentTimeMillis())));
+                        DeferredListing.warning(state, shard.clock().currentTimeMillis()),
+                        groupWithDifferingFilters()));
+    }
+
+    /** Brokers below feature level 3 cannot read the check that reports it. */
+    private String groupWithDifferingFilters() {
+        if (!shard.journal().supports(FeatureLevel.V3)) return "";
+        return rooms.groups()
+                .findDifferingFilters()
+                .or(rooms.consumers()::findDifferingFilters)
+                .orElse("");
     }
 
     public Page<TransactionView> transactions(int after, int limit) {

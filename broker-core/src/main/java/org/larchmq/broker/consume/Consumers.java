@@ -1,5 +1,6 @@
 package org.larchmq.broker.consume;
 
+import java.util.Optional;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.OwedWork;
 import org.larchmq.broker.delivery.RedeliveryRules;
@@ -46,6 +47,11 @@ public final class Consumers {
     /** What a new session receives with. */
     public SessionConsumers of(Client client, SessionDestinations destinations) {
         return new SessionConsumers(this, client, destinations);
+    }
+
+    /** Returns the subscription name of a consumer group whose attached members have different filters. */
+    public Optional<String> findDifferingFilters() {
+        return groupFilters.findDifferingFilters();
     }
 
     public SelectorTexts selectorTexts() {

@@ -79,6 +79,16 @@ final class GroupFilters {
                 describe(differing.filter));
     }
 
+    /** Returns the subscription name of a group that has several members, not all with its filter. */
+    Optional<String> findDifferingFilters() {
+        return groups.entrySet().stream()
+                .filter(each -> each.getValue().members.size() > 1)
+                .filter(each -> !each.getValue().members.values().stream()
+                        .allMatch(member -> hasFilterOf(each.getKey(), member)))
+                .map(each -> each.getKey().terms().name())
+                .findFirst();
+    }
+
     private static String describe(String filter) {
         return filter.isEmpty() ? "\"*\"" : "\"" + Trail.cut(filter, MAX_QUOTED_CHARS) + "\"";
     }

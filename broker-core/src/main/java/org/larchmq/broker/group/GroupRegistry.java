@@ -1,9 +1,11 @@
 package org.larchmq.broker.group;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -94,6 +96,7 @@ public final class GroupRegistry {
         Group group = open(name);
         GroupMember before = group.members.put(session, member);
         if (before != null && before.clientId().equals(member.clientId()) && haveSameFilters(before, member)) return;
+        forgetEndedMismatch(group);
         logMismatch(name, group, member);
         changed(name);
     }
@@ -122,6 +125,37 @@ public final class GroupRegistry {
                     name);
     }
 
+    /** A group can outlive many deployments, and each one is logged. */
+    private static void forgetEndedMismatch(Group group) {
+        if (!group.isMismatchLogged) return;
+        List<GroupMember> dividing = group.members.values().stream()
+                .filter(GroupMember::dividesQueues)
+                .toList();
+        group.isMismatchLogged = dividing.stream().anyMatch(each -> !haveSameFilters(dividing.getFirst(), each));
+    }
+
+    /** Returns the subscription name of a group whose members divide a topic's queues, but filter them differently. */
+    public Optional<String> findDifferingFilters() {
+        return groups.entrySet().stream()
+                .filter(each -> each.getValue().isMismatchLogged)
+                .flatMap(each -> topicWithDifferingFilters(each.getValue()).stream()
+                        .map(topic -> GroupTopicNames.subscription(each.getKey(), topic)))
+                .findFirst();
+    }
+
+    private static Optional<String> topicWithDifferingFilters(Group group) {
+        Map<String, String> filterByTopic = new HashMap<>();
+        for (GroupMember member : group.members.values()) {
+            if (!member.dividesQueues()) continue;
+            for (GroupMember.Subscription each : member.applicationSubscriptions()) {
+                if (!each.kind().isTopic()) continue;
+                String other = filterByTopic.putIfAbsent(each.name(), each.filter());
+                if (other != null && !other.equals(each.filter())) return Optional.of(each.name());
+            }
+        }
+        return Optional.empty();
+    }
+
     void watch(String name, SessionGroups session, long knownRevision) {
         Group group = open(name);
         group.watchers.add(session);
@@ -134,7 +168,10 @@ public final class GroupRegistry {
         if (group == null) return;
         group.watchers.remove(session);
         group.toNotify.remove(session);
-        if (group.members.remove(session) != null) changed(name);
+        if (group.members.remove(session) != null) {
+            forgetEndedMismatch(group);
+            changed(name);
+        }
         if (group.members.isEmpty() && group.watchers.isEmpty()) groups.remove(name);
     }
 

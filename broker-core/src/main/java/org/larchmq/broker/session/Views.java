@@ -620,6 +620,7 @@ public interface Views {
      * @param undecided prepared branches and half messages
      * @param missingSettings describes the settings that stay in force although they are not configured; empty for none
      * @param deferredCommits describes the committed halves that have waited for long; empty for none
+     * @param groupWithDifferingFilters names a consumer group whose members filter a topic differently; empty for none
      */
     record Figures(
             Backlog backlog,
@@ -629,8 +630,9 @@ public interface Views {
             long undecided,
             Latencies latencies,
             String missingSettings,
-            String deferredCommits) {
-        /** Without deferred commits. */
+            String deferredCommits,
+            String groupWithDifferingFilters) {
+        /** Without deferred commits and differing filters. */
         public Figures(
                 Backlog backlog,
                 Counts counts,
@@ -639,7 +641,7 @@ public interface Views {
                 long undecided,
                 Latencies latencies,
                 String missingSettings) {
-            this(backlog, counts, store, delayed, undecided, latencies, missingSettings, "");
+            this(backlog, counts, store, delayed, undecided, latencies, missingSettings, "", "");
         }
 
         /** Without missing settings. */

@@ -54,6 +54,25 @@ class GroupRegistryTest extends GuardFixture {
     }
 
     @Test
+    void eachNewDisagreementIsLogged() {
+        SimulatedClient first = broker.connectAs("");
+        SimulatedClient second = broker.connectAs("");
+        try (var log = new CapturedLog(GroupRegistry.class)) {
+            join(first, "t");
+            join(second, "u");
+            join(first, "u");
+            assertThat(log.lines()).hasSize(1);
+
+            join(second, "v");
+            ask(second, new GroupRequest.Leave("g"));
+            assertThat(log.lines()).hasSize(2);
+
+            join(second, "v");
+            assertThat(log.lines()).hasSize(3);
+        }
+    }
+
+    @Test
     void lockExpiresUnlessItIsRenewed() {
         assertThat(locks("a")).isTrue();
         broker.advance(50_000);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.BrokerSession.TopicUse;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
@@ -155,6 +156,23 @@ class ConsumerGroupTest extends RetainedOrders {
 
             assertThat(log.lines()).singleElement().asString().contains("LMQ245", "'group'", RED);
         }
+    }
+
+    @Test
+    void differentFiltersAreReportedWhileTheyLast() {
+        join("group", RED, 0);
+        join("group", RED + " ", 0);
+        assertThat(groupWithDifferingFilters()).isEmpty();
+
+        Worker other = join("group", "", 0);
+        assertThat(groupWithDifferingFilters()).isEqualTo("group");
+
+        other.disconnect();
+        assertThat(groupWithDifferingFilters()).isEmpty();
+    }
+
+    private String groupWithDifferingFilters() {
+        return broker.administer(Administrator::figures).groupWithDifferingFilters();
     }
 
     @Test

@@ -38,6 +38,8 @@ final class Checks {
             if (!figures.deferredCommits().isEmpty()) all.add(prepareOrder(figures.deferredCommits()));
             if (!figures.backlog().staleGroup().isEmpty())
                 all.add(groups(figures.backlog().staleGroup()));
+            if (!figures.groupWithDifferingFilters().isEmpty())
+                addFinding(all, differingFilters(figures.groupWithDifferingFilters()));
             if (!figures.backlog().mqttDrop().isEmpty())
                 all.add(mqttDrops(figures.backlog().mqttDrop()));
             all.addAll(FailureChecks.of(figures.backlog().failures()));
@@ -281,6 +283,15 @@ final class Checks {
                 "The consumer group '" + staleGroup + "' keeps messages that are older than its topic's retention",
                 "Start its consumers, or remove it with 'larchmq subscription delete'. To discard such messages as RocketMQ does,"
                         + " set the topic's limit.age to its retention.time, and limit.whenFull to drop-oldest");
+    }
+
+    private static Check differingFilters(String group) {
+        return new Check(
+                Name.GROUPS,
+                Check.Status.WARNING,
+                "The members of the consumer group '" + group + "' have different filters, so it may skip messages",
+                "Give all members the same filter, or each filter its own group. If the topic has retention,"
+                        + " 'larchmq seek' delivers the skipped messages");
     }
 
     private static Check hungConsumers(String detail) {

@@ -123,6 +123,22 @@ class RocketMqToolsTest {
     }
 
     @Test
+    void theCheckWarnsWhileTheMembersOfAGroupHaveDifferentFilters() throws IOException {
+        grant("all");
+        call(UPDATE_TOPIC);
+        client.subscribe("red");
+        try (var other = new RemotingClient(broker.protocolPort("rocketmq.port"), name, name)) {
+            other.subscribe("blue");
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(broker.larchmq("check").out()).contains(name, "different filters"));
+
+            other.subscribe("red");
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(broker.larchmq("check").out()).doesNotContain("different filters"));
+        }
+    }
+
+    @Test
     void unsupportedOptionsAreRefusedAndCreateNothing() throws IOException {
         grant("all");
         assertRefused("1 to 64 queues", UPDATE_TOPIC, "writeQueueNums", 65);

@@ -185,7 +185,8 @@ class MetricsTest {
                 0,
                 null,
                 "Settings are missing from the configuration",
-                "Committed messages have waited");
+                "Committed messages have waited",
+                "shipping@orders");
         Reading reading = new Reading(
                 Instant.EPOCH,
                 Node.Phase.STOPPING,
