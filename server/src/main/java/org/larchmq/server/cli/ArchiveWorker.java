@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.server.monitor.ArchiveMount;
 import org.larchmq.server.monitor.ArchiveStatus;
 import org.larchmq.store.archive.ArchiveSettings;
 import org.larchmq.store.archive.ArchiveSource;
@@ -35,7 +36,7 @@ final class ArchiveWorker implements ArchiveProgress {
     private final Path directory;
     private final FollowedBroker broker;
     private final String log;
-    private final ArchiveStatus atStart;
+    private final ArchiveMount mount;
     private final ArchiveLock lock;
     private final Archiver archiver;
     private final CountDownLatch stopping = new CountDownLatch(1);
@@ -52,6 +53,7 @@ final class ArchiveWorker implements ArchiveProgress {
     ArchiveWorker(
             FollowedBroker broker,
             Path archive,
+            ArchiveMount mount,
             String log,
             ArchiveSource source,
             ArchiveSettings settings,
@@ -59,7 +61,7 @@ final class ArchiveWorker implements ArchiveProgress {
         this.directory = archive.resolve(log);
         this.broker = broker;
         this.log = log;
-        this.atStart = status;
+        this.mount = mount;
         this.lock = new ArchiveLock(directory);
         try {
             this.archiver = new Archiver(
@@ -146,7 +148,7 @@ final class ArchiveWorker implements ArchiveProgress {
     private void requireDirectory() throws IOException {
         boolean mayBeRemounted = wasGone;
         wasGone = true;
-        ArchiveMount.require(atStart);
+        mount.require();
         if (!Files.isDirectory(directory))
             throw new IOException(
                     "the directory is gone. Remedy: bring it back, or restart the backup to begin a new archive");

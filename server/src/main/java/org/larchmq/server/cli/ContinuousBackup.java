@@ -19,6 +19,7 @@ import org.larchmq.broker.administration.RestorePoints;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.routing.Routes;
 import org.larchmq.server.monitor.ArchiveLoss;
+import org.larchmq.server.monitor.ArchiveMount;
 import org.larchmq.server.monitor.ArchiveStatus;
 import org.larchmq.server.process.RunningBroker;
 import org.larchmq.store.archive.ArchiveContents;
@@ -44,6 +45,11 @@ final class ContinuousBackup {
     /** For how long the broker must warn of lost files, until it has been told. */
     private @Nullable Duration unreportedLoss;
 
+    /** Null until the archive has been checked. */
+    private @Nullable ArchiveMount mount;
+
+    private boolean isMountRecorded;
+
     ContinuousBackup(Path data, Path archive, boolean allShards) {
         this.data = data.toAbsolutePath().normalize();
         this.archive = archive.toAbsolutePath().normalize();
@@ -65,8 +71,7 @@ final class ContinuousBackup {
         try {
             keepMillis = options.getAsLong();
             checkSource();
-            status = prepareArchive(status);
-            started = start(keepMillis, status);
+            started = start(keepMillis, prepareArchive(), status);
         } catch (IOException | RuntimeException e) {
             report(status.failedToStart(ArchiveWorker.describe(e)));
             throw e;
@@ -97,15 +102,32 @@ final class ContinuousBackup {
                     archive + " is inside the data directory. Remedy: name a directory on another disk");
     }
 
-    private ArchiveStatus prepareArchive(ArchiveStatus status) throws IOException {
+    private ArchiveMount prepareArchive() throws IOException {
+        ArchiveMount recorded;
         try {
-            ArchiveMount.require(status);
+            recorded = ArchiveMount.recorded(data, archive);
+            recorded.require();
         } catch (IOException e) {
             throw new CommandException(ExitCodes.FAILED, ArchiveWorker.describe(e), e);
         }
         if (Files.exists(archive)) checkArchive();
         else createArchive();
-        return status.mountedAt(ArchiveMount.of(archive));
+        ArchiveMount found = ArchiveMount.of(data, archive);
+        mount = found;
+        isMountRecorded = found.equals(recorded);
+        try {
+            recordMount(); // also if no broker runs
+        } catch (IOException e) {
+            LOG.debug("The mount was not recorded; each report tries again, and warns", e);
+        }
+        return found;
+    }
+
+    /** A data directory that an operator has replaced lacks the file. */
+    private void recordMount() throws IOException {
+        if (mount == null || (isMountRecorded && Files.exists(mount.file()))) return;
+        mount.write();
+        isMountRecorded = true;
     }
 
     private void checkArchive() throws IOException {
@@ -136,7 +158,7 @@ final class ContinuousBackup {
         new NioDisk(archive.getParent()).syncDirectory("");
     }
 
-    private ArchiveProgress start(long keepMillis, ArchiveStatus status) throws IOException {
+    private ArchiveProgress start(long keepMillis, ArchiveMount mounted, ArchiveStatus status) throws IOException {
         boolean sharesDisk = isUnix()
                 ? Files.getAttribute(archive, "unix:dev").equals(Files.getAttribute(data, "unix:dev"))
                 : Files.getFileStore(archive).equals(Files.getFileStore(data));
@@ -148,13 +170,14 @@ final class ContinuousBackup {
             return new ArchiveWorker(
                     broker,
                     archive,
+                    mounted,
                     ArchiveListing.ONE_LOG,
                     new LocalLogSource(broker),
                     new ArchiveSettings(keepMillis, RestorePoints.COMMAND_TYPE),
                     status);
         // the oldest kept time is restored from the common point before it
         long withMargin = keepMillis + ArchiveListing.MAX_POINT_GAP_MILLIS;
-        return new ShardArchives(broker, archive, new ArchiveSettings(withMargin, RestorePoints.COMMAND_TYPE));
+        return new ShardArchives(broker, archive, mounted, new ArchiveSettings(withMargin, RestorePoints.COMMAND_TYPE));
     }
 
     private boolean isUnix() {
@@ -170,6 +193,7 @@ final class ContinuousBackup {
                 ArchiveLoss.record(data, archive, Instant.now(), Instant.now().plus(unreportedLoss));
             unreportedLoss = null;
             status.write();
+            recordMount();
             isStatusFailing = false;
         } catch (IOException e) {
             if (!isStatusFailing)

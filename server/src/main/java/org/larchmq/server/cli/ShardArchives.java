@@ -16,6 +16,7 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.ArchiveMount;
 import org.larchmq.server.monitor.ArchiveStatus;
 import org.larchmq.store.archive.ArchiveSettings;
 import org.larchmq.store.archive.CommonPoint;
@@ -35,6 +36,7 @@ final class ShardArchives implements ArchiveProgress {
 
     private final FollowedBroker broker;
     private final Path archive;
+    private final ArchiveMount mount;
     private final ArchiveSettings settings;
     private final ArchiveLock lock;
     private final Map<String, ArchiveWorker> workers = new LinkedHashMap<>();
@@ -44,9 +46,10 @@ final class ShardArchives implements ArchiveProgress {
     private Optional<Instant> archivedAt = Optional.empty();
     private String problem = "";
 
-    ShardArchives(FollowedBroker broker, Path archive, ArchiveSettings settings) {
+    ShardArchives(FollowedBroker broker, Path archive, ArchiveMount mount, ArchiveSettings settings) {
         this.broker = broker;
         this.archive = archive;
+        this.mount = mount;
         this.settings = settings;
         this.lock = new ArchiveLock(archive);
     }
@@ -106,13 +109,14 @@ final class ShardArchives implements ArchiveProgress {
         }
         for (String shard : shards) {
             if (workers.containsKey(shard)) continue;
-            ArchiveMount.require(status);
+            mount.require();
             Path directory = archive.resolve(shard);
             if (Files.notExists(directory)) BackupTarget.createLike(archive, directory);
             new NioDisk(archive).syncDirectory("");
             workers.put(
                     shard,
-                    new ArchiveWorker(broker, archive, shard, new RemoteLogSource(broker, shard), settings, status));
+                    new ArchiveWorker(
+                            broker, archive, mount, shard, new RemoteLogSource(broker, shard), settings, status));
         }
     }
 

@@ -20,7 +20,6 @@ import org.larchmq.server.json.Json;
  * @param archivedAt  when the newest restorable point was taken, or when the backup was first run if there is none
  * @param problem     empty while the backup works
  * @param cannotStart whether the process has ended with that problem
- * @param mountPoint  of the archive's file system; empty if unknown
  * @param sequences   the number of the newest file, by the name of each log's directory
  */
 @NullMarked
@@ -30,7 +29,6 @@ public record ArchiveStatus(
         Instant archivedAt,
         String problem,
         boolean cannotStart,
-        String mountPoint,
         Map<String, Long> sequences) {
     static final Duration MAX_AGE = Duration.ofMinutes(5);
 
@@ -46,9 +44,9 @@ public record ArchiveStatus(
     public static ArchiveStatus of(Path dataDirectory, Path archive) {
         Path file = StatusFiles.of(dataDirectory, KIND, archive);
         String name = StatusFiles.nameOf(archive);
-        if (!Files.exists(file)) return new ArchiveStatus(file, name, Instant.now(), "", false, "", Map.of());
+        if (!Files.exists(file)) return new ArchiveStatus(file, name, Instant.now(), "", false, Map.of());
         ArchiveStatus last = read(file);
-        return new ArchiveStatus(file, name, last.archivedAt, "", false, last.mountPoint, last.sequences);
+        return new ArchiveStatus(file, name, last.archivedAt, "", false, last.sequences);
     }
 
     /** Returns the archive that is furthest behind; empty if no backup has followed this broker. */
@@ -76,36 +74,31 @@ public record ArchiveStatus(
                     Instant.parse(String.valueOf(json.get("archivedAt"))),
                     String.valueOf(json.get("problem")),
                     Boolean.TRUE.equals(json.get("cannotStart")),
-                    String.valueOf(json.getOrDefault("mountPoint", "")),
                     sequences);
         } catch (IOException | RuntimeException e) {
             Instant modified = Instant.ofEpochMilli(file.toFile().lastModified());
             return new ArchiveStatus(
-                    file, "an unknown directory", modified, "its status is unreadable", false, "", Map.of());
+                    file, "an unknown directory", modified, "its status is unreadable", false, Map.of());
         }
     }
 
     public ArchiveStatus with(Instant newArchivedAt, String newProblem) {
-        return new ArchiveStatus(file, archive, newArchivedAt, newProblem, false, mountPoint, sequences);
+        return new ArchiveStatus(file, archive, newArchivedAt, newProblem, false, sequences);
     }
 
     public ArchiveStatus failedToStart(String reason) {
-        return new ArchiveStatus(file, archive, archivedAt, reason, true, mountPoint, sequences);
-    }
-
-    public ArchiveStatus mountedAt(String path) {
-        return new ArchiveStatus(file, archive, archivedAt, problem, cannotStart, path, sequences);
+        return new ArchiveStatus(file, archive, archivedAt, reason, true, sequences);
     }
 
     public ArchiveStatus reached(String log, long sequence) {
         Map<String, Long> changed = new TreeMap<>(sequences);
         changed.put(log, sequence);
-        return new ArchiveStatus(file, archive, archivedAt, problem, cannotStart, mountPoint, changed);
+        return new ArchiveStatus(file, archive, archivedAt, problem, cannotStart, changed);
     }
 
     public void write() throws IOException {
         Map<String, Object> json = Json.of("archive", archive, "archivedAt", archivedAt.toString(), "problem", problem);
-        json.putAll(Json.of("cannotStart", cannotStart, "mountPoint", mountPoint, "sequences", sequences));
+        json.putAll(Json.of("cannotStart", cannotStart, "sequences", sequences));
         StatusFiles.write(file, json);
     }
 

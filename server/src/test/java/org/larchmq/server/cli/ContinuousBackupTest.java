@@ -31,6 +31,7 @@ import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.AdministeredBroker.Ran;
 import org.larchmq.server.FollowingBackup;
 import org.larchmq.server.SiteBrokers;
+import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.ArchiveStatus;
 import org.slf4j.LoggerFactory;
 
@@ -234,15 +235,49 @@ class ContinuousBackupTest {
     @Test
     void nothingIsWrittenWhereTheArchivesFileSystemUsedToBeMounted() throws Exception {
         try (var broker = new AdministeredBroker(directory.resolve("data")).start()) {
-            ArchiveStatus.of(broker.data, archive)
-                    .mountedAt(broker.data.toRealPath().toString())
-                    .write();
+            Path mount = loseTheMountAfterARun(broker.data);
+            Files.writeString(ArchiveStatus.of(broker.data, archive).file(), ""); // as after a power loss
 
             assertRefused(broker.larchmq("backup", "--follow", archive.toString()), "no longer mounted");
 
             assertThat(archive).doesNotExist();
             assertArchiveCheck(broker, 1, "no longer mounted");
+
+            Files.writeString(mount, "{}");
+            assertRefused(broker.larchmq("backup", "--follow", archive.toString()), mount + " is unreadable");
+            assertThat(archive).doesNotExist();
+
+            Files.delete(mount);
+            try (var backup = new FollowingBackup(broker.data, archive)) {
+                awaitPoint(archive);
+                Files.delete(mount); // as if the data directory had been replaced
+                await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(mount));
+            }
         }
+    }
+
+    @Test
+    void aBackupRemembersItsMountAlthoughNoBrokerRuns() throws Exception {
+        Path data = directory.resolve("data");
+        new AdministeredBroker(data).start().close();
+        loseTheMountAfterARun(data);
+
+        assertRefused(run("backup", "--follow", "--data=" + data, archive.toString()), "no longer mounted");
+
+        assertThat(archive).doesNotExist();
+    }
+
+    /** A test cannot unmount, so it makes the record name a plain directory. Returns the record. */
+    private Path loseTheMountAfterARun(Path data) throws IOException {
+        try (var backup = new FollowingBackup(data, archive)) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(archive.resolve("archive.lock")));
+        }
+        File[] records = data.toFile().listFiles((parent, name) -> name.startsWith("archive-mount-"));
+        assertThat(records).hasSize(1);
+        Files.move(archive, directory.resolve("unmounted"));
+        return Files.writeString(
+                records[0].toPath(),
+                Json.text(Map.of("mountPoint", directory.toRealPath().toString())));
     }
 
     @Test
