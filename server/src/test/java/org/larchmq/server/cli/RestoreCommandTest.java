@@ -101,7 +101,7 @@ class RestoreCommandTest {
     }
 
     @Test
-    void theLatestTimeComesWithAWarningAfterALostLogHasGrownBack() throws IOException {
+    void theLatestTimeNeedsARangeAfterALostLogHasGrownBack() throws IOException {
         seconds = 10;
         archiver("").pass();
         writeLog("regrown", 2);
@@ -109,11 +109,26 @@ class RestoreCommandTest {
         archiver("").pass();
 
         Ran latest = restore("latest");
+        assertThat(latest.exitCode()).isEqualTo(ExitCodes.FAILED);
+        assertThat(latest.err()).contains("range 2 lacks the end of range 1", "--range");
+        assertThat(restore("latest", "--range=1").out()).contains(at(10));
+        assertThat(restore("latest", "--range=2").out()).contains(at(20));
+    }
+
+    @Test
+    void theLatestTimeComesWithAWarningIfTheLogsCannotBeCompared() throws IOException {
+        seconds = 10;
+        archiver("").pass();
+        writeLog("overtaken", 1000);
+        String first = data.list(LOG).stream().sorted().findFirst().orElseThrow();
+        data.delete(LOG + "/" + first);
+        seconds = 20;
+        archiver("").pass();
+
+        Ran latest = restore("latest");
         assertThat(latest.exitCode()).isZero();
         assertThat(latest.out()).contains(at(20));
         assertThat(latest.err()).contains("range 2", "may lack the end of range 1", "--range");
-        assertThat(restore("latest", "--range=1").out()).contains(at(10));
-        assertThat(restore("latest", "--range=2").out()).contains(at(20));
     }
 
     @Test
@@ -125,7 +140,7 @@ class RestoreCommandTest {
         assertThat(endOffset).isEqualTo(endOfMain);
         commonPoint(120, main, archiver("b"));
 
-        assertThat(restore("latest").err()).contains("may lack the end of range 1", "--range");
+        assertThat(restore("latest").err()).contains("range 2 lacks the end of range 1", "--range");
         assertThat(restore("latest", "--range=1").out()).contains("common point at " + at(60));
     }
 
@@ -156,7 +171,7 @@ class RestoreCommandTest {
         ArchiveSource source = new ArchiveSource() {
             @Override
             public Extent extent() {
-                return new Extent(storeId, 1000 * seconds, 0, endOffset, 9, Optional.of("# " + seconds));
+                return new Extent(storeId, 1000 * seconds, log.startOffset().orElseThrow(), endOffset, 9, Optional.of("# " + seconds));
             }
 
             @Override

@@ -17,6 +17,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.ReadPace;
+import org.larchmq.store.log.EntryId;
+import org.larchmq.store.log.LogRange;
+import org.larchmq.store.log.RangeScan;
 
 /**
  * What an archive can restore. A point counts only if an unbroken sequence of files leads from its first entry to it. The points are
@@ -37,11 +40,10 @@ public final class ArchiveContents {
     /** The sequence numbers of the present unbroken run of files, by the log offset at which each begins. */
     private final NavigableMap<Long, Long> run = new TreeMap<>();
 
-    /** The full copies whose first point ends before the last point of the same store did. */
+    /** The full copies that lack the last entry of the previous point of the same store. */
     private final Set<Long> rewoundChains = new HashSet<>();
 
-    private long lastPointStoreId;
-    private long lastPointEndOffset;
+    private @Nullable ChainState atLastPoint;
     private @Nullable FileIndex previous;
     private long unreadableThrough;
     private boolean isRangeOpen;
@@ -67,7 +69,7 @@ public final class ArchiveContents {
         return !FileName.list(disk).isEmpty();
     }
 
-    /** Reads only the indexes of the files. The archive may be followed meanwhile. */
+    /** Reads the indexes of the files, and at most one chunk of each new full copy. The archive may be followed meanwhile. */
     public static ArchiveContents read(Disk disk, long wantedMillis) {
         return read(disk, wantedMillis, name -> ArchiveFile.readIndex(disk, name));
     }
@@ -117,7 +119,7 @@ public final class ArchiveContents {
         return Collections.unmodifiableList(problems);
     }
 
-    /** Whether the broker's log was seen to become shorter between the points of two consecutive ranges. */
+    /** Whether the broker's log was seen to lose its end between the points of two consecutive ranges. */
     public boolean isRewound(RestorePlan earlier, RestorePlan later) {
         return earlier.chainId() != later.chainId() && rewoundChains.contains(later.chainId());
     }
@@ -130,6 +132,7 @@ public final class ArchiveContents {
         FileIndex index;
         try {
             index = reader.apply(name);
+            if (isRewound(index)) rewoundChains.add(index.after().chainId());
         } catch (CorruptArchiveException e) {
             problems.add(String.valueOf(e.getMessage()));
             unreadableThrough = Math.max(unreadableThrough, name.last());
@@ -143,7 +146,7 @@ public final class ArchiveContents {
         previous = index;
         run.put(index.before().endOffset(), name.first());
         for (Point point : index.points()) {
-            noteRewind(index.after(), point);
+            atLastPoint = index.after();
             Optional<RestorePlan> plan = planFor(index, point);
             plan.ifPresent(exact -> extendRanges(point, exact));
             isRangeOpen = plan.isPresent();
@@ -153,11 +156,19 @@ public final class ArchiveContents {
         notes.addAll(index.notes());
     }
 
-    private void noteRewind(ChainState chain, Point point) {
-        if (chain.storeId() == lastPointStoreId && point.endOffset() < lastPointEndOffset)
-            rewoundChains.add(chain.chainId());
-        lastPointStoreId = chain.storeId();
-        lastPointEndOffset = point.endOffset();
+    /** A new full copy that begins after the earlier one's end cannot be compared with it. */
+    private boolean isRewound(FileIndex index) {
+        ChainState earlier = atLastPoint;
+        ChainState later = index.after();
+        if (earlier == null || earlier.storeId() != later.storeId() || earlier.chainId() == later.chainId())
+            return false;
+        EntryId last = earlier.lastEntry();
+        if (later.endOffset() <= last.physicalOffset()) return !index.points().isEmpty();
+        if (index.before().endOffset() > last.physicalOffset()) return false;
+        try (ArchiveFile file = ArchiveFile.open(disk, index.name())) {
+            LogRange range = file.next(last.physicalOffset());
+            return range == null || !RangeScan.contains(range, last);
+        }
     }
 
     /** A copy of an archive may still have the parts of a merged file. Any other file with such a number would be hidden by it. */

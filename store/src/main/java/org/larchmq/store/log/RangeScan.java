@@ -36,6 +36,15 @@ public final class RangeScan {
                 range.segment().baseOffset(), lastOffset, range.bytes().slice().getLong(lastPosition));
     }
 
+    /** Whether the entry is one of the range's. */
+    public static boolean contains(LogRange range, EntryId wanted) {
+        for (RangeEntries entry = entries(range); entry.offset() < range.to(); entry.next()) {
+            if (entry.offset() == wanted.physicalOffset())
+                return range.bytes().slice().getLong(entry.position()) == wanted.fingerprint();
+        }
+        return false;
+    }
+
     /** Finds the first entry from an offset on whose timestamp is after a time. Segment heads do not count. */
     public static OptionalLong firstAfter(LogRange range, long fromOffset, long millis) {
         for (RangeEntries entry = entries(range); entry.offset() < range.to(); entry.next()) {

@@ -109,6 +109,29 @@ class ArchiverTest {
     }
 
     @Test
+    void onlyAFullCopyWithoutTheLastArchivedEntryCountsAsRewound() throws IOException {
+        source.write(60);
+        archiver.pass();
+        source.write(1);
+        archiver.pass();
+        source.write(1);
+        archiver.pass();
+        archive.delete(FileName.list(archive).getLast().path());
+        source.write(60);
+        archiver.pass();
+        ArchivedLog regrown = new ArchivedLog(2);
+        regrown.write(200);
+        regrown.archiver(archive, 10_000).pass();
+
+        ArchiveContents contents = ArchiveContents.read(archive, 0);
+        List<RestorePlan> ends =
+                contents.ranges().stream().map(ArchiveContents.Range::latest).toList();
+        assertThat(ends).hasSize(3);
+        assertThat(contents.isRewound(ends.get(0), ends.get(1))).isFalse();
+        assertThat(contents.isRewound(ends.get(1), ends.get(2))).isTrue();
+    }
+
+    @Test
     void aTimeThatOccurredTwiceHasAPlanForEachOccurrence() throws IOException {
         long twice = source.follow(archiver, 4).get(2);
         source.clock.setForwardMillis(-3500);
