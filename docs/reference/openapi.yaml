@@ -6828,6 +6828,8 @@ components:
           type: string
         acknowledgedPerSecond:
           type: number
+        literal:
+          type: boolean
         shard:
           type: string
         shards:

@@ -300,7 +300,7 @@ public final class Administrator {
     public DeduplicationWindows.Slice deduplicationIds(boolean isTopic, String name, long from, int maxIds) {
         ShardState state = shard.state();
         return state.deduplicationWindows()
-                .slice(Listings.find(state, isTopic, name).id(), from, maxIds);
+                .slice(Listings.findLiteral(state, isTopic, name).id(), from, maxIds);
     }
 
     /** Like {@link #deduplicationIds}, for the names of dormant topics. */

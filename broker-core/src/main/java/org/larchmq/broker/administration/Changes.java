@@ -501,7 +501,10 @@ public final class Changes {
 
     /** See {@link MessageImporter#importIds}. */
     public CompletableFuture<Long> importIds(boolean isTopic, String name, int total, int from, byte[] fingerprints) {
-        return committed(() -> importer.importIds(Listings.find(state, isTopic, name), total, from, fingerprints));
+        return committed(() -> {
+            Destination target = Listings.findLiteral(state, isTopic, name);
+            return target.isPattern() ? 0 : importer.importIds(target, total, from, fingerprints);
+        });
     }
 
     /** See {@link MessageImporter#upload}. */

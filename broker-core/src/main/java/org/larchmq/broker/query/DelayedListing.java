@@ -38,7 +38,7 @@ public final class DelayedListing {
 
     /** Returns the next messages, whole unless they are large. A page may be empty although others follow. */
     public Page<StoredView> page(boolean isTopic, String name, MessageFilter filter, String after, int limit) {
-        Destination destination = Listings.find(shard.state(), isTopic, name);
+        Destination destination = Listings.findLiteral(shard.state(), isTopic, name);
         Selector selector = SelectedMessages.parse(browsers, filter.selector());
         List<StoredView> found = new ArrayList<>();
         if (destination.delayedMessages() == 0) return Page.of(found);
@@ -68,7 +68,7 @@ public final class DelayedListing {
 
     /** Copies a part of a body; only a large one has several. Returns empty if the destination has no such delayed message or part. */
     public Optional<byte[]> bodyPart(boolean isTopic, String name, MessageId id, int part) {
-        Destination wanted = Listings.find(shard.state(), isTopic, name);
+        Destination wanted = Listings.findLiteral(shard.state(), isTopic, name);
         DelayedPlace place = null;
         for (DelayedPlace each : shard.state().schedule().findWithRetries(id.producerId(), id.sequence())) {
             Destination holder = shard.state().destination(each.destinationId());

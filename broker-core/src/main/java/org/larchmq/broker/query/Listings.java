@@ -105,6 +105,12 @@ public final class Listings {
                 ErrorCode.INVALID_DESTINATION, "there is no " + (isTopic ? "topic" : "queue") + " '" + name + "'");
     }
 
+    /** Like {@link #find}, but prefers a topic to the pattern of the same name, which has neither delayed messages nor deduplication IDs. */
+    public static Destination findLiteral(ShardState state, boolean isTopic, String name) {
+        Destination found = state.find(isTopic, name);
+        return found != null ? found : find(state, isTopic, name);
+    }
+
     static String address(Destination destination) {
         return Views.address(destination.isTopic(), destination.name());
     }
@@ -312,7 +318,12 @@ public final class Listings {
                 destination.isOnDemand(),
                 postponed,
                 circuit,
-                DestinationRates.acknowledgedPerSecond(destination));
+                DestinationRates.acknowledgedPerSecond(destination),
+                hasLiteralTopic(destination) ? Optional.of(true) : Optional.empty());
+    }
+
+    private boolean hasLiteralTopic(Destination named) {
+        return named.isTopic() && Wildcards.isPattern(named.name()) && state.find(true, named.name()) != null;
     }
 
     // ---- subscriptions

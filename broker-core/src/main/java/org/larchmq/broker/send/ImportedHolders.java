@@ -118,7 +118,8 @@ final class ImportedHolders {
     @Nullable
     Destination historyOf(ImportedMessage message) {
         Destination pattern = message.isTopic() ? state.patterns().find(message.name()) : null;
-        return pattern != null ? pattern : state.find(message.isTopic(), message.name());
+        Destination literal = state.find(message.isTopic(), message.name());
+        return pattern != null && (pattern.retention() != null || literal == null) ? pattern : literal;
     }
 
     private List<Destination> withPatterns(String topicName) {

@@ -94,6 +94,7 @@ public interface Views {
      * @param postponed messages that have used up their attempts, and that the circuit breaker keeps from the dead-letter queue
      * @param circuit the start and last cause of an open circuit
      * @param acknowledgedPerSecond unlike {@code outPerSecond}, it counts neither prefetching nor redeliveries
+     * @param literal present, and true, if the name has wildcards and a topic has exactly this name; a pattern may have it too
      */
     record DestinationView(
             String destination,
@@ -114,7 +115,8 @@ public interface Views {
             boolean createdByMqtt,
             long postponed,
             Optional<String> circuit,
-            double acknowledgedPerSecond) {
+            double acknowledgedPerSecond,
+            Optional<Boolean> literal) {
         /** Without the rate of acknowledgements. */
         public DestinationView(
                 String destination,
@@ -154,7 +156,8 @@ public interface Views {
                     createdByMqtt,
                     postponed,
                     circuit,
-                    0);
+                    0,
+                    Optional.empty());
         }
 
         /** Without a circuit breaker. */

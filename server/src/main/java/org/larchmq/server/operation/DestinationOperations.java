@@ -79,7 +79,7 @@ public final class DestinationOperations {
     });
 
     private static final RecordMerge STATISTICS = RecordMerge.of(DestinationView.class)
-            .first("destination", "circuit")
+            .first("destination", "circuit", "literal")
             .sum("unsettled", "delayed", "ready", "unacknowledged", "postponed")
             .sumRates("inPerSecond", "outPerSecond", "acknowledgedPerSecond")
             .max("consumers", "subscriptions") // each is attached to every partition

@@ -59,13 +59,14 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
                 List<Map<String, Object>> subscriptions = PageCursor.durableSubscriptions(client, address).stream()
                         .filter(row -> withMqtt || !MqttTransfer.isSubscription(row.get("name")))
                         .toList();
-                // a pattern comes with its subscriptions, but its retention outlives them
-                if (!isPattern(address) || (subscriptions.isEmpty() && retentions.contains(address)))
+                if (!exported.isOnlyPattern(address))
                     before.add(new Definition.Destination(
-                            address,
-                            retentions.patterns().contains(address),
-                            hasOffsets(client, address),
-                            exported.isCreatedByMqtt(address)));
+                            address, false, hasOffsets(client, address), exported.isCreatedByMqtt(address)));
+                // a pattern comes with its subscriptions, but its retention outlives them
+                if (retentions.patterns().contains(address)
+                        && subscriptions.stream().allMatch(row -> Boolean.FALSE.equals(row.get("wildcard")))
+                        && (subscriptions.isEmpty() || !exported.isOnlyPattern(address)))
+                    before.add(new Definition.Destination(address, true, false, false));
                 for (Map<String, Object> row : subscriptions) before.add(subscription(address, row));
             });
         }

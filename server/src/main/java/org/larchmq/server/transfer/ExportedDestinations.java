@@ -62,6 +62,11 @@ final class ExportedDestinations {
         return isSet(address, "createdByMqtt");
     }
 
+    /** Whether no queue or topic has this name. Release 0.5 does not tell, so there only the name counts. */
+    boolean isOnlyPattern(Address address) {
+        return DefinitionExport.isPattern(address) && !isSet(address, "literal");
+    }
+
     boolean isForDeadLetters(Address address) {
         return isSet(address, "forDeadLetters");
     }

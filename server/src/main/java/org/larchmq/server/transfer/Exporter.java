@@ -186,7 +186,7 @@ public final class Exporter {
     /** The IDs of deleted topics come last, so that they include those of a topic that is deleted meanwhile. */
     private void writeIds(ExportedDestinations exported, OutputStream to) throws IOException {
         for (Address address : exported.all()) {
-            if (DefinitionExport.isPattern(address)) continue;
+            if (exported.isOnlyPattern(address)) continue;
             boolean isMqtt = exported.isCreatedByMqtt(address);
             exported.unlessDeleted(
                     address, () -> write(DefinitionExport.deduplicationIds(client, address, isMqtt), to));

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.server.AdministeredBroker;
@@ -257,6 +258,54 @@ class ExportImportTest {
                         .contains("\"body\":\"old\"");
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"topic://l.*, false", "topic://l.#, true", "topic://l.>, true"})
+    void aTopicNamedLikeAPatternKeepsItsIdsAndDelayedMessages(String topic, boolean hasPattern) throws Exception {
+        ok(broker.larchmq("destination", "create", topic));
+        if (hasPattern) ok(broker.larchmq("subscription", "create", topic, "all"));
+        String send = fileWith("""
+                {"destination":"%s","deliveryTime":%d,"properties":{"JMS_LARCH_DEDUP_ID":"1"},"body":"%s"}
+                """.formatted(topic, System.currentTimeMillis() + DAY, "x".repeat(300_000)));
+        ok(broker.larchmq("import", send));
+
+        for (Path file : List.of(export(broker, "--complete"), export(broker, topic, "--complete"))) {
+            try (var target = new AdministeredBroker(directory.resolve("target-" + file.getFileName())).start()) {
+                ok(target.larchmq("import", file.toString()));
+
+                assertThat(due(target)).hasSize(1).isEqualTo(due(broker));
+                assertThat(ok(target.larchmq("import", send))).contains("1 of them dropped as duplicates");
+            }
+        }
+    }
+
+    @Test
+    void definitionsTellATopicFromThePatternOfTheSameName() throws Exception {
+        ok(broker.larchmq("destination", "create", "topic://empty.*"));
+        ok(broker.larchmq("subscription", "create", "topic://pattern.*", "pattern"));
+        ok(broker.larchmq("destination", "set", "topic://both.*", "retention.time", "1d"));
+        ok(broker.larchmq("subscription", "create", "topic://both.*", "literal", "--literal"));
+        ok(broker.larchmq("subscription", "create", "topic://both.*", "gone"));
+        ok(broker.larchmq("subscription", "delete", "gone", "--yes"));
+
+        assertThat(Files.readAllLines(export(broker, "--definitions")))
+                .filteredOn(line -> line.contains("\"define\":\"destination\""))
+                .map(line -> line.substring(line.indexOf("topic://")))
+                .containsExactlyInAnyOrder(
+                        "topic://empty.*\"}", "topic://both.*\"}", "topic://both.*\",\"wildcard\":true}");
+    }
+
+    @Test
+    void aPatternWithoutRetentionDoesNotHideTheRetentionOfItsNamesake() throws Exception {
+        ok(broker.larchmq("destination", "set", "topic://l.*", "retention.time", "1d"));
+        ok(broker.larchmq("destination", "create", "topic://l.*"));
+        try (JMSContext context = connect(broker, "none");
+                JMSConsumer watcher = context.createConsumer(context.createTopic("l.*"))) {
+            ok(broker.larchmq("import", fileWith("{\"destination\":\"topic://l.*\",\"consumed\":true}")));
+        }
+
+        assertThat(Files.readAllLines(export(broker, "topic://l.*", "--retained"))).hasSize(1);
     }
 
     @Test
