@@ -58,6 +58,7 @@ public final class ForwardedExpiry {
 
     private enum Verdict {
         TOO_YOUNG,
+        RECENTLY_DUE,
         EXEMPT,
         EXPIRED,
         UNREADABLE
@@ -144,7 +145,9 @@ public final class ForwardedExpiry {
             while (!ended && hasBudget()) {
                 offset = lane.nextWaiting(offset);
                 Verdict verdict = offset < lane.visibleEnd() ? judge(cutoffMillis) : Verdict.TOO_YOUNG;
-                boolean postponed = verdict == Verdict.UNREADABLE || (verdict == Verdict.EXPIRED && !expire(settling));
+                boolean postponed = verdict == Verdict.UNREADABLE
+                        || verdict == Verdict.RECENTLY_DUE
+                        || (verdict == Verdict.EXPIRED && !expire(settling));
                 if (postponed) firstPostponed = Math.min(firstPostponed, offset);
                 if (verdict == Verdict.TOO_YOUNG) ended = true;
                 else offset++;
@@ -169,8 +172,13 @@ public final class ForwardedExpiry {
             int at = payload.position();
             if (EntryTime.millis(payload, at) > cutoffMillis) return Verdict.TOO_YOUNG;
             if (StoredPayload.outlivesExpiration(payload, at, queue.id())) return Verdict.EXPIRED;
-            boolean hasExpiration = MessageLayout.expirationMillis(payload, StoredPayload.messageAt(payload, at)) != 0;
-            return hasExpiration || StoredPayload.detour(payload, at) == null ? Verdict.EXEMPT : Verdict.EXPIRED;
+            int messageAt = StoredPayload.messageAt(payload, at);
+            boolean hasExpiration = MessageLayout.expirationMillis(payload, messageAt) != 0;
+            if (hasExpiration || StoredPayload.detour(payload, at) == null) return Verdict.EXEMPT;
+            // a delayed message arrives when it is due
+            return MessageLayout.deliveryTimeMillis(payload, messageAt) > cutoffMillis
+                    ? Verdict.RECENTLY_DUE
+                    : Verdict.EXPIRED;
         }
 
         /** Returns false if a consumer holds the message, or the expiry queue has no space for it. */

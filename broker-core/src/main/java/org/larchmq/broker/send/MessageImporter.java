@@ -276,7 +276,6 @@ public final class MessageImporter {
         }
         boolean isScheduled = content.deliveryTimeMillis() > shard.clock().currentTimeMillis()
                 || StoredPriority.replacesTimers(content);
-        // with its trail, a delayed message would use up its queue's time to live before it is due
         if (trail != null && (trail.outlivesExpiration() || (!target.isTopic() && !isScheduled))) {
             holders.storeWithTrail(target, trail, message, content);
             return true;
@@ -302,6 +301,11 @@ public final class MessageImporter {
         if (message.isNew()) refused = sends.admission.retaining().admit(target, content, isScheduled);
         if (refused != null) throw new ProtocolException(refused.code(), refused.why());
         if (isScheduled) makeIdUnique(target, content);
+        // an older leader would count the queue's time to live from now, and could discard the message as soon as it is due
+        if (trail != null && !target.isTopic() && shard.journal().supports(FeatureLevel.V5)) {
+            scheduleWithTrail(target, trail, content);
+            return true;
+        }
         Fingerprint id = message.isNew() ? sends.writer.idOf(target, content) : null;
         return sends.writer.store(client, target, content, id, isScheduled);
     }
@@ -313,13 +317,17 @@ public final class MessageImporter {
         Answer.Refused refused = sends.admission.admitCopy(topic, content, isScheduled);
         if (refused != null) throw new ProtocolException(refused.code(), refused.why());
         if (isScheduled) {
-            var detour = new Detour(0, Detour.IN_MEMORY, 0, trail);
-            shard.journal()
-                    .appendAccepted(
-                            new MessageForwarded(topic.id(), topic.id(), 0, MessageEntry.DELAYED, detour, content));
+            scheduleWithTrail(topic, trail, content);
         } else {
             holders.storeWithTrail(topic, trail, message, content);
         }
+    }
+
+    private void scheduleWithTrail(Destination target, Trail trail, MessageRef content) {
+        var detour = new Detour(0, Detour.IN_MEMORY, 0, trail);
+        shard.journal()
+                .appendAccepted(
+                        new MessageForwarded(target.id(), target.id(), 0, MessageEntry.DELAYED, detour, content));
     }
 
     /** A delayed message is read, moved and cancelled by its id alone, so a copy must not share that with its original. */

@@ -2,15 +2,19 @@ package org.larchmq.broker.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Worker;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Traffic;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 
 class DefaultTimeToLiveTest extends RetainedOrders {
@@ -64,6 +68,29 @@ class DefaultTimeToLiveTest extends RetainedOrders {
         assertThat(numbersIn("orders")).containsExactly(2);
         assertThat(numbersIn("expired")).containsExactly(1, 3);
         pass(40_000);
+        assertThat(numbersIn("orders")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anImportedDelayedMessageKeepsItsTrailAndAgesFromItsArrival(boolean isRescheduled) {
+        orders();
+        set("expiry.timeToLive", "1min");
+        Trail trail = Trail.ofMoved(DestinationKind.QUEUE, "elsewhere");
+        byte[] bytes = message().dueAfter(isRescheduled ? 6_000_000 : 600_000).encode(1, clock.currentTimeMillis());
+        var content = new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length);
+        var imported =
+                new ImportedMessage(false, "orders", List.of(), false, true, trail, null, false, 0, 0, content, false);
+        broker.administer(admin -> admin.changes().importMessages(List.of(imported), "", false));
+        relocateAll();
+        crashAndLoseCatalog();
+
+        pass(590_000);
+        assertThat(numbersIn("orders")).isEmpty();
+        if (isRescheduled) admin("schedule move ID:7-1 1");
+        pass(40_000);
+        assertThat(deliveriesFrom("orders")).extracting(each -> each.trail()).containsExactly(trail);
+        pass(60_000);
         assertThat(numbersIn("orders")).isEmpty();
     }
 

@@ -132,6 +132,7 @@ class ExportImportTest {
         assertThat(ran.err()).isEmpty();
         assertThat(previews("later")).isEmpty();
         assertThat(due(broker)).hasSize(1);
+        assertThat(export(broker, "later")).content().contains("\"origin\":\"queue://q\"");
     }
 
     @ParameterizedTest
