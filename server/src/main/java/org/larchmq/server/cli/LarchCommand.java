@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Stack;
+import java.util.stream.Stream;
 import org.larchmq.broker.settings.EditDistance;
 import org.larchmq.server.config.ConfigException;
 import org.larchmq.server.monitor.AdminException;
@@ -77,7 +78,7 @@ public final class LarchCommand implements Runnable {
         PrintWriter err = command.getErr();
         Optional<String> unknown = isAboutAWord(e) ? Optional.empty() : unknownOption(command, arguments);
         String mistake = e instanceof CommandLine.MaxValuesExceededException
-                ? "specify exactly one of --data and --seed"
+                ? excessValue(e, arguments)
                 : firstLine(e.getMessage());
         if (isAboutAWord(e) && !command.getSubcommands().isEmpty()) {
             mistake = "there is no command '"
@@ -93,6 +94,17 @@ public final class LarchCommand implements Runnable {
         meant.ifPresent(name -> err.println("did you mean '" + name + "'?"));
         err.println("Try: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCodes.USAGE;
+    }
+
+    /** Picocli has one exception for a flag with a value, and for a repeated group of options, whose syntax it would print. */
+    private static String excessValue(ParameterException e, String[] arguments) {
+        return Stream.of(arguments)
+                .filter(argument -> argument.contains("="))
+                .map(argument -> argument.split("=", 2)[0])
+                .filter(name -> e.getMessage().startsWith("option '" + name + "'"))
+                .findFirst()
+                .map(name -> name + " takes no value; give it alone, or leave it out")
+                .orElse("specify only one of --data, --seed and --context");
     }
 
     private static boolean isAboutAWord(ParameterException e) {

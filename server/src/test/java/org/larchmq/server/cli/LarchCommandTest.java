@@ -35,6 +35,8 @@ class LarchCommandTest {
                 "start --data d --prot 1                   | 2 | --prot",
                 "start --dta x                             | 2 | unknown option '--dta'",
                 "start --dta=x                             | 2 | did you mean '--data'?",
+                "subscription create t s --literal=true --data d | 2 | --literal takes no value",
+                "cluster status --data d --data e          | 2 | specify only one of --data, --seed and --context",
                 "start --data pom.xml                      | 2 | pom.xml cannot be the data directory",
                 "start --data pom.xml/a/b                  | 2 | pom.xml is a file",
                 "stop --data d --timeout soon              | 2 | --timeout is 'soon', which is not a whole number",
