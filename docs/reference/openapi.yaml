@@ -7054,6 +7054,7 @@ components:
           - branch
           - half
           - retention
+          - transfer
         name:
           type: string
         messages:

@@ -23,12 +23,11 @@ public final class LargeBodies implements MessageBodies {
         return new StoredBody(message.buffer(), message.at());
     }
 
-    private final class StoredBody implements Body {
+    private final class StoredBody implements Body, LogPins.Transfer {
         private final int bytes;
         private final long[] physicalOffset;
         private final int[] entryBytes;
         private int next;
-        private boolean closed;
 
         private StoredBody(ByteBuffer message, int at) {
             bytes = LargeBody.bodyBytes(message, at);
@@ -39,7 +38,12 @@ public final class LargeBodies implements MessageBodies {
                 physicalOffset[i] = LargeBody.physicalOffset(message, at, i);
                 entryBytes[i] = LargeBody.entryBytes(message, at, i);
             }
-            pins.pin(physicalOffset[0]);
+            pins.pin(physicalOffset[0], this);
+        }
+
+        @Override
+        public String description() {
+            return "large message that a client is reading";
         }
 
         @Override
@@ -60,8 +64,7 @@ public final class LargeBodies implements MessageBodies {
 
         @Override
         public void close() {
-            if (!closed) pins.unpin(physicalOffset[0]);
-            closed = true;
+            pins.unpin(this);
         }
     }
 }

@@ -19,11 +19,12 @@ import org.larchmq.store.log.CommitLog;
  * The body of a large message on its way in: each part goes to the log as it comes, unconfirmed, and only where it is is
  * remembered. What comes to no end is left behind in the log and goes with its segment. Shard thread only.
  */
-public final class LargeUpload {
+public final class LargeUpload implements LogPins.Transfer {
     private final CommitLog log;
     private final BooleanSupplier hasRoom;
     private final Journal journal;
     private final LogPins pins;
+    private final String sender;
     private long[] physicalOffset = new long[4];
     private int[] entryBytes = new int[4];
     private int parts;
@@ -34,10 +35,11 @@ public final class LargeUpload {
     private long touchedNanos;
 
     LargeUpload(CommitLog log, Journal journal, LogPins pins, long nowNanos) {
-        this(log, log::acceptsMessages, journal, pins, nowNanos);
+        this(log, log::acceptsMessages, journal, pins, "an import, undo or move", nowNanos);
     }
 
-    LargeUpload(CommitLog log, BooleanSupplier hasRoom, Journal journal, LogPins pins, long nowNanos) {
+    LargeUpload(CommitLog log, BooleanSupplier hasRoom, Journal journal, LogPins pins, String sender, long nowNanos) {
+        this.sender = sender;
         this.hasRoom = hasRoom;
         this.begunNanos = nowNanos;
         this.log = log;
@@ -72,7 +74,7 @@ public final class LargeUpload {
         if (!hasRoom.getAsBoolean()) return false;
         try {
             long offset = journal.append(new LargePart(buffer, at, size));
-            if (parts == 0) pins.pin(offset);
+            if (parts == 0) pins.pin(offset, this);
             if (parts == physicalOffset.length) {
                 physicalOffset = Arrays.copyOf(physicalOffset, parts * 2);
                 entryBytes = Arrays.copyOf(entryBytes, parts * 2);
@@ -86,7 +88,13 @@ public final class LargeUpload {
         }
     }
 
+    @Override
+    public String description() {
+        return "large message arriving from " + sender;
+    }
+
     /** Size of what has come. */
+    @Override
     public int bytes() {
         return bytes;
     }
@@ -135,7 +143,7 @@ public final class LargeUpload {
 
     /** The log need not be kept for it any more: its message is stored, or never will be. */
     void close() {
-        if (parts > 0) pins.unpin(physicalOffset[0]);
+        pins.unpin(this);
         parts = 0;
     }
 }

@@ -232,8 +232,13 @@ public final class SessionSends {
     public void part(int bodyAt, ByteBuffer buffer, int at, int size) {
         long now = sends.shard.clock().nanoTime();
         if (bodyAt == 0) {
-            replaceUpload(
-                    new LargeUpload(log, () -> admission.hasRoom(client), sends.shard.journal(), state.logPins(), now));
+            replaceUpload(new LargeUpload(
+                    log,
+                    () -> admission.hasRoom(client),
+                    sends.shard.journal(),
+                    state.logPins(),
+                    client.describe(),
+                    now));
             uploadRefusal = destinations.guard().whyNoUpload(destinations.temporaries() > 0);
             if (uploadRefusal != null) upload.giveUp();
         }

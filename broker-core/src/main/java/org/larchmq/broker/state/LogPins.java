@@ -1,5 +1,8 @@
 package org.larchmq.broker.state;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -8,7 +11,36 @@ import java.util.TreeMap;
  */
 public final class LogPins {
     private final TreeMap<Long, Integer> places = new TreeMap<>();
+    private final Map<Transfer, Long> transfers = new HashMap<>();
     private long releases;
+
+    /** A large message in transit. Relocation cannot move it, so it keeps all later segments, however small it is. */
+    public interface Transfer {
+        /** For a person. */
+        String description();
+
+        int bytes();
+    }
+
+    public void pin(long physicalOffset, Transfer transfer) {
+        transfers.put(transfer, physicalOffset);
+        pin(physicalOffset);
+    }
+
+    /** Does nothing if the transfer has no pin. */
+    public void unpin(Transfer transfer) {
+        Long physicalOffset = transfers.remove(transfer);
+        if (physicalOffset != null) unpin(physicalOffset);
+    }
+
+    /** Returns the transfers that pin the earliest offsets. */
+    List<Transfer> oldestTransfers(int limit) {
+        return transfers.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .limit(limit)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
 
     public void pin(long physicalOffset) {
         places.merge(physicalOffset, 1, Integer::sum);

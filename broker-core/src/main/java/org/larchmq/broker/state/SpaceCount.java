@@ -16,6 +16,7 @@ import org.larchmq.store.queue.Row;
  */
 public final class SpaceCount {
     private static final int ENTRY_ALIGNMENT = 8;
+    private static final int MAX_TRANSFERS = 5;
 
     private final ShardState state;
     private final long before;
@@ -216,7 +217,10 @@ public final class SpaceCount {
             if (of != null) all.add(new Holder(Kind.DELAYED, "delayed messages of " + of, sum[0], sum[1]));
         });
         all.sort(Comparator.comparingLong(Holder::bytes).reversed());
-        return new SpaceUsage(bytes, all.subList(0, Math.min(mostHolders, all.size())));
+        List<Holder> named = new ArrayList<>(all.subList(0, Math.min(mostHolders, all.size())));
+        for (LogPins.Transfer each : state.logPins().oldestTransfers(Math.min(mostHolders, MAX_TRANSFERS)))
+            named.add(new Holder(Kind.TRANSFER, each.description(), 1, each.bytes()));
+        return new SpaceUsage(bytes, named);
     }
 
     private static Holder holder(Subscription subscription, long[] sum) {

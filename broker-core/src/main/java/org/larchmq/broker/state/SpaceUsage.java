@@ -7,7 +7,7 @@ import java.util.Objects;
  * Who needs how much of the log, as it was counted.
  *
  * @param unsettledBytes what must be kept: a message that several subscriptions wait for is counted once
- * @param holders        those that keep most, most first
+ * @param holders        those that keep most, most first, and then the oldest large messages in transit
  */
 public record SpaceUsage(long unsettledBytes, List<Holder> holders) {
     public SpaceUsage {
@@ -23,7 +23,8 @@ public record SpaceUsage(long unsettledBytes, List<Holder> holders) {
         TRANSACTION,
         BRANCH,
         HALF,
-        RETENTION
+        RETENTION,
+        TRANSFER
     }
 
     /**

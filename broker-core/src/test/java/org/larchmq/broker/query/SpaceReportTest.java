@@ -66,6 +66,28 @@ class SpaceReportTest {
     }
 
     @Test
+    void anUnfinishedUploadIsNamedAlthoughOthersKeepMore() {
+        for (int queue = 0; queue < 30; queue++)
+            client.send(client.queue("q" + queue), SimulatedClient.message(7, queue, new byte[100], true, 4, 0), code -> {});
+        broker.administer(shard -> shard.changes().importPart("abandoned", 0, new byte[10]));
+
+        assertThat(space().holders().getLast().toString()).contains("TRANSFER", "an import", "bytes=10");
+
+        broker.advance(120_000);
+        assertThat(space().holders().toString()).doesNotContain("TRANSFER");
+    }
+
+    @Test
+    void aClientsUploadIsNamedUntilItsConnectionEnds() {
+        client.part(0, new byte[10], 0, 10);
+        assertThat(space().holders()).singleElement().asString().contains("TRANSFER", "large message arriving from");
+
+        client.disconnect();
+        broker.advance(1000);
+        assertThat(space().holders()).isEmpty();
+    }
+
+    @Test
     void whatIsSettledIsNotCounted() {
         send(1);
         client.consume(1, DestinationKind.QUEUE, "orders", "", 10, reply -> {});
