@@ -1,10 +1,13 @@
 package org.larchmq.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.TemporaryQueue;
+import jakarta.jms.Topic;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.file.Path;
@@ -80,6 +83,46 @@ class BranchAssociationTest extends XaFixture {
 
         assertThat(drain("out")).isEqualTo(commits ? List.of("result") : List.of());
         assertThat(drain("in")).isEqualTo(commits ? List.of() : List.of("a!"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aClosedConnectionReleasesItsClientIdBeforeItsBranchIsPrepared(boolean closesBeforeEnd, boolean commits)
+            throws Exception {
+        XAConnection first = connectAs("shop");
+        XASession session = first.createXASession();
+        Topic topic = session.createTopic("prices");
+        MessageConsumer consumer = session.createDurableConsumer(topic, "all");
+        session.createProducer(topic).send(session.createTextMessage("a"));
+        XAResource resource = session.getXAResource();
+        Xid xid = newXid();
+        resource.start(xid, XAResource.TMNOFLAGS);
+        assertThat(receive(consumer, 5000)).isEqualTo("a");
+        send(session, "out", "result");
+        if (closesBeforeEnd) first.close();
+        else resource.end(xid, XAResource.TMSUCCESS);
+        first.close();
+
+        XASession next = connectAs("shop").createXASession();
+        MessageConsumer successor = next.createDurableConsumer(topic, "all");
+
+        if (closesBeforeEnd) resource.end(xid, XAResource.TMSUCCESS);
+        resource.prepare(xid);
+        if (commits) resource.commit(xid, false);
+        else resource.rollback(xid);
+        assertThat(drain("out")).isEqualTo(commits ? List.of("result") : List.of());
+        if (commits) next.createProducer(topic).send(next.createTextMessage("b"));
+        assertThat(receive(successor, 5000)).isEqualTo(commits ? "b" : "a!");
+        Await.until("the first connection has ended", () -> connections() == 1);
+        assertThatThrownBy(() -> connectAs("shop")).isInstanceOf(InvalidClientIDException.class);
+    }
+
+    private XAConnection connectAs(String clientId) throws Exception {
+        XAConnection connection = factory().createXAConnection();
+        open.add(connection);
+        connection.setClientID(clientId);
+        connection.start();
+        return connection;
     }
 
     /** After XA_RB* the association has ended for a transaction manager, so the rollback is all that follows. */

@@ -619,6 +619,25 @@ class CrossShardCommitTest {
         assertThat(depths()).containsExactly(0L, 1L, 0L);
     }
 
+    @Test
+    void aClosedConnectionReleasesItsClientIdOnAllShards() throws Exception {
+        factory.setClientId(name);
+        var connection = started(factory.createXAConnection());
+        XASession session = connection.createXASession();
+        XAResource resource = session.getXAResource();
+        resource.start(xid, TMNOFLAGS);
+        send(session, "b", "1");
+        resource.end(xid, TMSUCCESS);
+        connection.close();
+
+        XASession next = xaSession();
+        send(next, "main", "1");
+        send(next, "b", "2");
+
+        resource.commit(xid, true);
+        assertThat(depths()).containsExactly(1L, 2L, 0L);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"one phase", "two phases", "rollback"})
     void aClosedSessionResumesItsBranch(String how) throws Exception {

@@ -56,7 +56,10 @@ public enum FrameType {
      * Answered by REPLY.
      */
     UNSUBSCRIBE(0x10),
-    /** requestId 4, clientId name: sets the connection's client id. Sent once at most. Answered by REPLY. */
+    /**
+     * requestId 4, clientId name: sets the connection's client id, once at most. An empty name frees it; see
+     * {@link Protocol#RELEASE_CLIENT_ID_VERSION}. Answered by REPLY.
+     */
     SET_CLIENT_ID(0x11),
     /**
      * consumerId 4: an application waits for a message of this consumer, and none is buffered. The consumer is served

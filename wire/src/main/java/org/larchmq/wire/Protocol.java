@@ -16,6 +16,9 @@ public final class Protocol {
     /** The lowest version that is still spoken. */
     public static final int LOWEST_VERSION = 4;
 
+    /** The first version in which {@link FrameType#SET_CLIENT_ID} with an empty id frees the connection's id. */
+    public static final int RELEASE_CLIENT_ID_VERSION = 8;
+
     /** The port that a broker listens on by default. */
     public static final int DEFAULT_PORT = 5680;
 

@@ -16,6 +16,7 @@ import org.larchmq.protocol.edge.Serving;
 import org.larchmq.protocol.net.Turns;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;
+import org.larchmq.wire.Protocol;
 import org.larchmq.wire.RenewFrame;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -205,10 +206,20 @@ final class ShardSide {
         link.pong(sentAt, door.leaseMillis());
     }
 
+    private boolean releasesClientId() {
+        return connection.protocolVersion() >= Protocol.RELEASE_CLIENT_ID_VERSION
+                && !clientId.id().isEmpty();
+    }
+
     private void setClientId(ByteReader in) {
         int requestId = in.getInt();
         String wanted = in.getShortString();
         in.end();
+        if (wanted.isEmpty() && releasesClientId()) {
+            clientId.end(); // the session keeps the id's permissions for its open XA branches
+            link.answered(requestId, Answer.DONE);
+            return;
+        }
         try {
             Client client = session.broker().client();
             OwnClientIds.check(

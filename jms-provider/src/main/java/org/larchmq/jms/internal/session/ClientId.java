@@ -2,6 +2,8 @@ package org.larchmq.jms.internal.session;
 
 import jakarta.jms.JMSException;
 import java.util.function.BiConsumer;
+import org.larchmq.jms.internal.closing.CloseTime;
+import org.larchmq.jms.internal.closing.Ending;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.message.ByteWriter;
@@ -11,6 +13,7 @@ import org.larchmq.message.ProtocolException;
 import org.larchmq.routing.Routes;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
+import org.larchmq.wire.Protocol;
 
 /**
  * A connection's client identifier. The application may set it once, before it uses the connection (specification
@@ -61,11 +64,7 @@ final class ClientId {
             throw JmsErrors.refused(ErrorCode.INVALID_CLIENT_ID, "the client id is null or empty");
         }
         check(id);
-        BiConsumer<Integer, ByteWriter> frame = (requestId, out) -> {
-            int mark = FrameType.SET_CLIENT_ID.begin(out);
-            out.putInt(requestId).putShortString(id);
-            FrameType.end(out, mark);
-        };
+        BiConsumer<Integer, ByteWriter> frame = request(id);
         ShardConnection first = shards.isReachable(Routes.MAIN) ? shards.get(Routes.MAIN) : shards.any();
         first.link().callOrThrow(timeoutMillis, frame);
         if (first.name().equals(Routes.MAIN)) claimed();
@@ -79,6 +78,28 @@ final class ClientId {
                 else if (shard.name().equals(Routes.MAIN)) claimed();
             });
         }
+    }
+
+    /** Frees the id on the shards whose transports outlive the closed connection. An older broker keeps it until they end. */
+    void release(ShardConnections shards, CloseTime time) throws JMSException {
+        if (value == null) return;
+        value = null; // a login that is under way must not keep it
+        Ending ending = new Ending();
+        for (ShardConnection shard : shards.all()) {
+            if (shard.link().end() != null) continue;
+            ending.step(() -> shard.ifConnected(on -> {
+                if (on.supports(Protocol.RELEASE_CLIENT_ID_VERSION)) on.callOrThrow(time.forBrokerMillis(), request(""));
+            }));
+        }
+        ending.end();
+    }
+
+    private static BiConsumer<Integer, ByteWriter> request(String id) {
+        return (requestId, out) -> {
+            int mark = FrameType.SET_CLIENT_ID.begin(out);
+            out.putInt(requestId).putShortString(id);
+            FrameType.end(out, mark);
+        };
     }
 
     private static void check(String id) throws JMSException {

@@ -169,6 +169,7 @@ final class ConnectionLife {
                 .step(core::markClosed)
                 .step(() -> shards.all().forEach(shard -> shard.halves().end(time.forBrokerMillis())))
                 .step(() -> transportEnd.accept(() -> shards.close(time)))
+                .step(() -> core.clientId().release(shards, time))
                 .step(this::endKeepAlive)
                 .step(closing::end)
                 .quietly(e -> LOG.debug("The connection was not closed cleanly", e));
