@@ -6,7 +6,10 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.DeliveryPolicy;
 import org.larchmq.broker.delivery.Feed;
+import org.larchmq.broker.delivery.SubscriptionNames;
 import org.larchmq.broker.session.OnReturn;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What applications have requested for messages of one subscription, in case the XA branches that hold them roll back. A note applies
@@ -14,6 +17,8 @@ import org.larchmq.broker.session.OnReturn;
  */
 @NullMarked
 public final class BranchNotes implements DeliveryPolicy {
+    private static final Logger LOG = LoggerFactory.getLogger(BranchNotes.class);
+
     /** Further messages are redelivered as their destination's settings say. */
     private static final int MAX_NOTES = 10_000;
 
@@ -22,6 +27,7 @@ public final class BranchNotes implements DeliveryPolicy {
     private final Feed feed;
     private final Map<Long, OnReturn> byPlace = new HashMap<>();
     private long nextReviewMillis;
+    private boolean hasWarned;
 
     private BranchNotes(Feed feed) {
         this.feed = feed;
@@ -36,6 +42,18 @@ public final class BranchNotes implements DeliveryPolicy {
             feed.wakeSoon();
         }
         if (notes.byPlace.size() < MAX_NOTES || notes.byPlace.containsKey(place)) notes.byPlace.put(place, note);
+        else notes.warnOfLimit();
+    }
+
+    private void warnOfLimit() {
+        if (hasWarned) return;
+        hasWarned = true;
+        LOG.warn(
+                "LMQ267 XA branches hold {} messages of {} with an onReturn request. Further requests have no effect, so a"
+                        + " rollback redelivers their messages as the destination's settings say."
+                        + " Remedy: receive fewer messages in a transaction, or complete prepared branches",
+                MAX_NOTES,
+                SubscriptionNames.nameOf(feed.subscription()));
     }
 
     static OnReturn get(Feed feed, long place) {

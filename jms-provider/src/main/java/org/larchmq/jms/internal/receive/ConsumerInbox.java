@@ -572,6 +572,7 @@ public final class ConsumerInbox implements ReturnNotes {
     @Override
     public void note(int afterLosses, int afterReclaims, long sequence, Note note) throws JMSException {
         if (tracked) awaitBroker(session.note(this, afterLosses, afterReclaims, sequence, note));
+        else if (note.overridesRedelivery()) session.warnOfUntrackedNote(this);
     }
 
     /**

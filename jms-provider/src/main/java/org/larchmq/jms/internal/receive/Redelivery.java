@@ -145,6 +145,7 @@ public final class Redelivery {
         suspend();
         Binding.Route route = binding.route();
         Transport on = route.transport();
+        ConsumerInbox withRequest = inbox.consumerWithRequest(); // encoding forgets the requests
         try {
             boolean done = link.unlessLost(on, () -> {
                 List<Transport.PendingRequest> revocations = Credits.askToRevoke(on, credited());
@@ -165,6 +166,7 @@ public final class Redelivery {
             });
             if (!done) forgetDelivered(route);
         } finally {
+            if (on.end() != null) inbox.warnOfLostNote(withRequest);
             inbox.takeUnitLost();
             resume();
         }

@@ -27,6 +27,9 @@ public final class SessionInbox implements UnitOfWork {
             "the connection was lost. Remedy: repeat the call when the message is redelivered";
     private static final String OLD_BROKER =
             "a broker before release 0.6 does not apply it to a message whose XA branch is ended or suspended. Remedy: upgrade the broker";
+    private static final String UNTRACKED =
+            "a non-durable subscriber that acknowledges automatically cannot return a message to the broker."
+                    + " Remedy: use a durable or shared subscription, or a transacted session";
 
     private final Binding binding;
     private final InboxLock lock;
@@ -38,6 +41,8 @@ public final class SessionInbox implements UnitOfWork {
     private final IdleListeners idleListeners;
     private final InboxState state;
     private boolean unitLost;
+    /** A consumer with a requested delay or dead letter in an XA branch, which a failover of the broker forgets; null for none. */
+    private volatile ConsumerInbox requestInBranch;
 
     SessionInbox(Binding binding, InboxLock lock, AckMode mode, Expiry expiry) {
         this.binding = binding;
@@ -117,6 +122,7 @@ public final class SessionInbox implements UnitOfWork {
                 if (note.overridesRedelivery()) warnOfDroppedNote(consumer, OLD_BROKER);
                 return null;
             }
+            if (note.overridesRedelivery()) requestInBranch = consumer;
             to.outbound()
                     .appendWithoutWaiting(
                             out -> Notes.encode(FrameType.BRANCH_NOTE, consumer.id(), sequence, note, out));
@@ -134,10 +140,31 @@ public final class SessionInbox implements UnitOfWork {
             Transport to = route.transport();
             for (ConsumerInbox consumer : consumers) {
                 consumer.passToBranch();
-                if (!consumer.notes().isEmpty() && takesBranchNotes(to))
+                if (consumer.notes().isEmpty()) continue;
+                boolean hasRequest = consumer.notes().overridesAnyHeld();
+                if (takesBranchNotes(to)) {
+                    if (hasRequest) requestInBranch = consumer;
                     to.outbound().appendWithoutWaiting(out -> consumer.notes().encodeForBranch(consumer.id(), out));
-                else if (consumer.notes().overridesAnyHeld()) warnOfDroppedNote(consumer, OLD_BROKER);
+                } else if (hasRequest) {
+                    warnOfDroppedNote(consumer, OLD_BROKER);
+                }
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The session has committed or rolled back a branch. After a loss, the warning about its requests is still due. */
+    public void branchCompleted() {
+        if (binding.transport().end() == null) requestInBranch = null;
+    }
+
+    /** Returns a consumer for whose messages the application has asked for a delay or a dead letter; null if there is none. */
+    ConsumerInbox consumerWithRequest() {
+        lock.lock();
+        try {
+            for (ConsumerInbox consumer : consumers) if (consumer.hasRedeliveryRequests()) return consumer;
+            return requestInBranch;
         } finally {
             lock.unlock();
         }
@@ -145,20 +172,24 @@ public final class SessionInbox implements UnitOfWork {
 
     /** Warns if the connection was lost while the application had asked for delays or dead letters. */
     public void warnOfLostNotes() {
-        lock.lock();
-        try {
-            for (ConsumerInbox consumer : consumers)
-                if (consumer.hasRedeliveryRequests()) warnOfDroppedNote(consumer, CONNECTION_LOST);
-        } finally {
-            lock.unlock();
-        }
+        warnOfLostNote(consumerWithRequest());
+        requestInBranch = null;
+    }
+
+    /** @param consumer null if there was no request */
+    void warnOfLostNote(ConsumerInbox consumer) {
+        if (consumer != null) warnOfDroppedNote(consumer, CONNECTION_LOST);
+    }
+
+    void warnOfUntrackedNote(ConsumerInbox consumer) {
+        warnOfDroppedNote(consumer, UNTRACKED);
     }
 
     private void warnOfDroppedNote(ConsumerInbox consumer, String causeAndRemedy) {
         if (!binding.link().droppedNoteWarnings().isDue()) return;
         LOG.warn(
                 "LMQ627 The delay or dead letter that was requested for a message of {} (with onReturn, or a bean's redeliveryDelay"
-                        + " or maxDeliveries) has no effect, because {}",
+                        + " or maxDeliveries) may have no effect, because {}",
                 consumer.destination(),
                 causeAndRemedy);
     }

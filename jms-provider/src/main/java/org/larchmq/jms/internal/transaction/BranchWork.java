@@ -144,6 +144,11 @@ public final class BranchWork implements TransactedSends {
         inbox.timeOutUnit();
     }
 
+    /** See {@link SessionInbox#branchCompleted}. */
+    void completed() {
+        inbox.branchCompleted();
+    }
+
     /** Sends an end of work that is waiting for the next request. Does not block. */
     void flushEnd() {
         binding.transport().outbound().flushInBackground();

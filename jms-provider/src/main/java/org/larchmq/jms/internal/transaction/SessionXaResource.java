@@ -332,6 +332,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
         BranchId branch = BranchRequests.idOf(xid);
         if (onePhase) endUnprepared(branch, true);
         else complete(FrameType.XA_COMMIT, branch);
+        completed();
     }
 
     /** Prepares a branch or commits it in one phase. Returns false for a read-only vote. */
@@ -371,6 +372,16 @@ public final class SessionXaResource implements XAResource, StoreUser {
             lock.unlock();
         }
         complete(FrameType.XA_ROLLBACK, branch);
+        completed();
+    }
+
+    private void completed() {
+        lock.lock();
+        try {
+            for (XaShard shard : shards) shard.work().completed();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Ends suspended work. A transaction manager does not end the work again when its suspension has failed. */

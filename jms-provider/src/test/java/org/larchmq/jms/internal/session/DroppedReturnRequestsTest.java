@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.NullMarked;
@@ -176,6 +177,75 @@ class DroppedReturnRequestsTest {
             session.getXAResource().rollback(xid);
 
             assertThat(warnings).hasSize(isLogged ? 1 : 0).allMatch(line -> line.contains("upgrade the broker"));
+        }
+    }
+
+    @Test
+    void aRequestIsLoggedIfTheConnectionIsLostDuringTheRollback() throws Exception {
+        try (Connection connection = connect(true)) {
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            LarchMessages.onReturn(consumerWithOneMessage(session).receive(10_000))
+                    .deadLetter("malformed");
+            broker.leavesUnanswered(FrameType.DRAIN);
+            var rollback = new FutureTask<>(() -> {
+                session.rollback();
+                return true;
+            });
+            Thread.ofPlatform().start(rollback);
+
+            broker.expect(FrameType.RETURN_SAYING);
+            broker.answers(FrameType.DRAIN).dropConnection();
+            rollback.get();
+
+            assertThat(warnings).singleElement().asString().contains("connection was lost");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"before, open", "after, open", "before, prepared", "before, committed", "after, rolled back"})
+    void aRequestForABranchIsLoggedIfTheConnectionIsLostBeforeItCompletes(String whenAsked, String state)
+            throws Exception {
+        broker.answers(FrameType.XA_START)
+                .answers(FrameType.XA_END)
+                .answers(FrameType.XA_PREPARE)
+                .answers(FrameType.XA_COMMIT)
+                .answers(FrameType.XA_ROLLBACK);
+        if (whenAsked.equals("after")) broker.answers(FrameType.RETURN);
+        try (XAConnection connection = new LarchXAConnectionFactory(broker.uri("")).createXAConnection()) {
+            connection.start();
+            XASession session = connection.createXASession();
+            XAResource resource = session.getXAResource();
+            Xid xid = new Branch(1, new byte[] {1}, new byte[] {1});
+            resource.start(xid, XAResource.TMNOFLAGS);
+            Message message = consumerWithOneMessage(session).receive(10_000);
+            if (whenAsked.equals("before")) LarchMessages.onReturn(message).deadLetter("malformed");
+            resource.end(xid, XAResource.TMSUCCESS);
+            if (whenAsked.equals("after")) LarchMessages.onReturn(message).deadLetter("malformed");
+            if (state.equals("prepared")) resource.prepare(xid);
+            if (state.equals("committed")) resource.commit(xid, true);
+            if (state.equals("rolled back")) resource.rollback(xid);
+            CountDownLatch lost = new CountDownLatch(1);
+            connection.setExceptionListener(failure -> lost.countDown());
+
+            broker.dropConnection();
+            lost.await();
+
+            assertThat(warnings).hasSize(state.equals("open") || state.equals("prepared") ? 1 : 0);
+        }
+    }
+
+    @Test
+    void aRequestOfASubscriberWithoutAcknowledgementsIsLogged() throws Exception {
+        try (Connection connection = connect(false)) {
+            Session session = connection.createSession();
+            MessageConsumer consumer = session.createConsumer(session.createTopic("prices"));
+            ByteReader creation = broker.expect(FrameType.CREATE_CONSUMER).body();
+            creation.getInt();
+            broker.deliver(creation.getInt(), 1, 1, Encoded.text("price"));
+
+            LarchMessages.onReturn(consumer.receive(10_000)).deadLetter("malformed");
+
+            assertThat(warnings).singleElement().asString().contains("prices", "durable");
         }
     }
 }
