@@ -8,7 +8,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads the MIME type in a {@code content-type} header. */
 @NullMarked
 final class ContentTypes {
-    private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset\\s*+=\\s*+\"?([^\\s;\"]*+)\"?");
+    /** Possessive throughout, so it needs linear time and no stack. A quote that is never closed does not quote anything. */
+    private static final Pattern PARAMETER = Pattern.compile("(?s);\\s*+(?<name>[^\\s;=]*+)\\s*+=\\s*+"
+            + "(?:\"(?<quoted>(?:[^\"\\\\]++|\\\\.)*+)\"|\"?(?<token>[^\\s;\"]*+)\"?)");
+
+    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(.)");
     private static final Pattern TEXT = Pattern.compile("(?i)\\s*+(text/|[^;]*[/+](json|xml)\\s*+(;|$))");
 
     private ContentTypes() {}
@@ -23,15 +27,30 @@ final class ContentTypes {
 
     static @Nullable String charsetOf(@Nullable String type) {
         if (type == null) return null;
-        Matcher matcher = CHARSET.matcher(type);
-        return matcher.find() ? matcher.group(1) : null;
+        Matcher charset = findCharset(type);
+        return charset == null ? null : valueOf(charset);
     }
 
     /** Corrects the charset, if there is one, to that of stored text. */
     static String inUtf8(String type) {
-        String charset = charsetOf(type);
-        return charset == null || charset.equalsIgnoreCase("utf-8")
+        Matcher charset = findCharset(type);
+        return charset == null || valueOf(charset).equalsIgnoreCase("utf-8")
                 ? type
-                : CHARSET.matcher(type).replaceFirst(";charset=utf-8");
+                : type.substring(0, charset.start()) + ";charset=utf-8" + type.substring(charset.end());
+    }
+
+    private static @Nullable Matcher findCharset(String type) {
+        Matcher parameter = PARAMETER.matcher(type);
+        while (parameter.find()) {
+            if (parameter.group("name").equalsIgnoreCase("charset")) return parameter;
+        }
+        return null;
+    }
+
+    private static String valueOf(Matcher parameter) {
+        String quoted = parameter.group("quoted");
+        return quoted == null
+                ? parameter.group("token")
+                : ESCAPE.matcher(quoted).replaceAll("$1").strip();
     }
 }

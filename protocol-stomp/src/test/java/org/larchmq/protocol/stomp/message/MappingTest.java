@@ -243,6 +243,37 @@ class MappingTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a/b;t="x;charset=koi8-r";charset=iso-8859-1     | a/b;t="x;charset=koi8-r";charset=utf-8
+            a/b;t="\\";charset=koi8-r";charset=iso-8859-1   | a/b;t="\\";charset=koi8-r";charset=utf-8
+            a/b;t="\\\\";charset="iso\\-8859-1";u="x"       | a/b;t="\\\\";charset=utf-8;u="x"
+            a/b;flag;t=5"; CharSet = "iso-8859-1" ;u="x"    | a/b;flag;t=5";charset=utf-8 ;u="x"
+            a/b;t="unclosed;charset=iso-8859-1              | a/b;t="unclosed;charset=utf-8
+            a/b;charset="iso-8859-1                         | a/b;charset=utf-8
+            """)
+    void onlyTheCharsetParameterNamesTheCharset(String sent, String delivered) {
+        MessageReader stored = send(frame(Command.SEND, "content-type:" + sent), "é".getBytes(ISO_8859_1), 1);
+        assertThat(UTF_8.decode(stored.body()).toString()).isEqualTo("é");
+        assertThat(deliver(stored).headers()).containsEntry("content-type", delivered);
+    }
+
+    @Test
+    void theCharsetOfAPartDoesNotMakeTheBodyText() {
+        String type = "multipart/related; boundary=b; start-info=\"text/xml; charset=iso-8859-1\"";
+        byte[] body = "é".getBytes(ISO_8859_1);
+        MessageReader stored = send(frame(Command.SEND, "content-length:1", "content-type:" + type), body, 1);
+        assertThat(stored.body()).isEqualTo(ByteBuffer.wrap(body));
+        assertThat(deliver(stored).headers()).containsEntry("content-type", type);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\\\"", "x\\;", ";t=\\\"", ";t=\"", "; ", " "})
+    void aLongContentTypeNeedsNeitherADeepStackNorQuadraticTime(String part) {
+        assertThat(ContentTypes.charsetOf("a/b;t=\"" + part.repeat(1_000_000) + ";charset=x"))
+                .isEqualTo("x");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"café noir", "café"})
     void invalidTextIsBytesUnlessItsCharsetWasDeclared(String text) {
         byte[] body = text.getBytes(ISO_8859_1);
