@@ -35,6 +35,7 @@ public final class ForeignProperties {
             case "_AMQ_GROUP_ID" -> "use " + ExtensionRules.GROUP_ID;
             case "AMQ_SCHEDULED_PERIOD", "x-opt-delivery-period", "x-opt-delivery-repeat", "x-opt-delivery-cron" ->
                 value.toString().matches("0?") ? null : "schedule one message for each delivery";
+            case "AMQ_SCHEDULED_TIME" -> "it works only as a STOMP header, so use " + ExtensionRules.DELIVER_AT;
             case "AMQ_SCHEDULER_ACTION" -> "use 'larchmq schedule'";
             case "_AMQ_ResourceName", "_AMQ_OperationName", "_AMQ_Attribute" -> "use the HTTP API";
             case "_AMQ_ROUTE_TO", "_AMQ_ROUTING_TYPE" -> "the destination alone decides where a message goes";

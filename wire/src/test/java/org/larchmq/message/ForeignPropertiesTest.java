@@ -18,7 +18,7 @@ class ForeignPropertiesTest {
         assertThat(reported).isEmpty();
 
         Map<String, Object> instructions =
-                Map.of("JMSXGroupSeq", -1, "AMQ_SCHEDULED_PERIOD", "5", "_AMQ_GROUP_ID", "a");
+                Map.of("JMSXGroupSeq", -1, "AMQ_SCHEDULED_PERIOD", "5", "AMQ_SCHEDULED_TIME", 5L, "_AMQ_GROUP_ID", "a");
         instructions.forEach(properties::check);
         instructions.forEach(properties::check);
         assertThat(reported).containsExactlyInAnyOrderElementsOf(instructions.keySet());
