@@ -7804,6 +7804,7 @@ components:
       - withoutReceiver
       - withoutOrigin
       - duplicates
+      - overflow
       properties:
         imported:
           type: integer
@@ -7817,6 +7818,8 @@ components:
           type: integer
         duplicates:
           type: integer
+        overflow:
+          type: string
         shard:
           type: string
         shards:

@@ -3,6 +3,7 @@ package org.larchmq.broker.backlog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.larchmq.broker.commit.Foundation;
@@ -218,6 +219,25 @@ public final class Backlog {
     boolean fits(Subscription subscription, MessageRef message, boolean isInFlight) {
         sweep();
         catchUp();
+        return exceededLimit(subscription, message, isInFlight) == null;
+    }
+
+    /** Finds a subscription that drops its oldest messages and in which a published message does not {@linkplain #fits fit}. */
+    Optional<Overflow> overflow(MessageRef message, Destination sentTo, String publisher) {
+        sweep();
+        catchUp();
+        for (Subscription each : destination.subscriptions()) {
+            String limit = limits.drops(each.isBounded()) ? exceededLimit(each, message, false) : null;
+            if (limit == null) continue;
+            SubscriptionSweep sweep = feeds.sweepOf(each);
+            if (sweep == null || sweep.maySelect(message, sentTo, publisher))
+                return Optional.of(new Overflow(each, limit));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the name and value of the setting; null if the message fits. */
+    private String exceededLimit(Subscription subscription, MessageRef message, boolean isInFlight) {
         long count = 0;
         long size = sizeOf(message);
         boolean isCounted = !isInFlight || !subscription.has(SubscriptionPolicy.KEEPS_IN_FLIGHT);
@@ -228,9 +248,11 @@ public final class Backlog {
             if (first < end) size += meter.bytes(subscription, first, end);
             isCounted |= first < meter.end() && meter.priority() == message.priority();
         }
-        return !isCounted
-                || count == 0
-                || (count < limits.messagesOf(subscription.isBounded()) && size <= limits.bytes());
+        if (!isCounted || count == 0) return null;
+        long maxMessages = limits.messagesOf(subscription.isBounded());
+        if (count >= maxMessages)
+            return limits.messageSetting(subscription.isBounded()).name() + " (" + maxMessages + ")";
+        return size > limits.bytes() ? "limit.bytes (" + Units.size(limits.bytes()) + ")" : null;
     }
 
     /** The size of the largest backlog among the subscriptions that drop messages, if there is a {@code limit.bytes}. */

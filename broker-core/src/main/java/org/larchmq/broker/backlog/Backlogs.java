@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -119,7 +120,22 @@ public final class Backlogs {
                 ErrorCode.LIMIT_REACHED, describe(subscription) + " is full and would drop messages " + limitAndRemedy);
     }
 
-    private static String describe(Subscription subscription) {
+    /** Finds a subscription of a topic, or of a matching pattern, that would drop messages if this one were published now. */
+    public Optional<Overflow> overflow(Destination sentTo, MessageRef message, String publisher) {
+        if (!sentTo.isTopic()) return Optional.empty();
+        return Stream.concat(Stream.of(sentTo), shard.state().patterns().matching(sentTo).stream())
+                .filter(this::hasDroppingSubscription)
+                .flatMap(each -> evenWithoutLimits(each).overflow(message, sentTo, publisher).stream())
+                .findFirst();
+    }
+
+    private boolean hasDroppingSubscription(Destination topic) {
+        BacklogLimits limits = policy.backlogLimits(topic);
+        return topic.subscriptions().stream()
+                .anyMatch(each -> limits.drops(each.isBounded()) && limits.applyTo(each.isBounded()));
+    }
+
+    static String describe(Subscription subscription) {
         String clientId = subscription.terms().owner();
         return "subscription '" + subscription.terms().name() + "' of "
                 + (clientId.isEmpty() ? "" : "client '" + clientId + "' to ") + subscription.destination();

@@ -286,7 +286,7 @@ public final class QueueCopier {
         }
 
         private void store(ImportedMessage message) {
-            ImportedMessage.Result result = importer.store(client, List.of(message), uploadId, false);
+            ImportedMessage.Result result = importer.storeMigrated(client, message, uploadId);
             if (result.imported() == 0) throw refusal(result.rejection());
         }
 

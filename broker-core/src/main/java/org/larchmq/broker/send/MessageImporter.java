@@ -1,17 +1,20 @@
 package org.larchmq.broker.send;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.backlog.Inflow;
+import org.larchmq.broker.backlog.Overflow;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.FeatureLevel;
@@ -96,28 +99,50 @@ public final class MessageImporter {
             endUpload(uploadId);
             throw new ProtocolException(ErrorCode.DISK_FULL, sends.admission.whyNoRoom());
         }
-        return new ImportedMessage.Result(0, "", sends.admission.maxMessageBytes(), 0, 0, 0);
+        return new ImportedMessage.Result(0, "", sends.admission.maxMessageBytes(), 0, 0, 0, "");
     }
 
     /**
-     * Stores messages in order, and stops at the first that is rejected.
+     * Stores messages in order, and stops at the first that is rejected. A copy is rejected if a subscription would drop messages
+     * for it. A new message is stored like a sent one, and the result names the subscription.
      *
      * @param uploadId names the body of the only message, or is empty
      */
     public ImportedMessage.Result store(
             Client client, List<ImportedMessage> messages, String uploadId, boolean dryRun) {
+        return store(client, messages, uploadId, dryRun, true);
+    }
+
+    /** Like {@link #store}, but a subscription may drop messages, since a migration sets its offsets only afterwards. */
+    public ImportedMessage.Result storeMigrated(Client client, ImportedMessage message, String uploadId) {
+        return store(client, List.of(message), uploadId, false, false);
+    }
+
+    private ImportedMessage.Result store(
+            Client client, List<ImportedMessage> messages, String uploadId, boolean dryRun, boolean checksOverflow) {
         int stored = 0;
         int withoutReceiver = 0;
         int withoutOrigin = 0;
         int duplicates = 0;
         String rejection = "";
+        String warning = "";
         try {
             for (ImportedMessage message : messages) {
                 checkPlacement(message);
                 Map<Destination, Set<Subscription>> recipients = resolveTarget(message);
                 if (dryRun && message.isNew())
                     sends.admission.timing().check(message.isTopic(), message.name(), message.content());
-                if (!dryRun && !store(client, message, recipients, content(message.content(), uploadId))) duplicates++;
+                if (!dryRun) {
+                    MessageRef content = content(message.content(), uploadId);
+                    sends.admission.checkRoom();
+                    if (createsDestination(message)) destinations.declare(message.isTopic(), message.name());
+                    Overflow overflow = checksOverflow ? overflow(client, message, content) : null;
+                    if (overflow != null && !message.isNew())
+                        throw new ProtocolException(ErrorCode.LIMIT_REACHED, overflow.refusal());
+                    if (!store(client, message, recipients, content)) duplicates++;
+                    else if (overflow != null && warning.isEmpty() && !StoredPriority.isCancel(content))
+                        warning = overflow.warning();
+                }
                 stored++;
                 if (!hasReceiver(message, recipients)) withoutReceiver++;
                 if (holders.lacksOrigin(message)) withoutOrigin++;
@@ -129,7 +154,32 @@ public final class MessageImporter {
             endUpload(uploadId);
         }
         return new ImportedMessage.Result(
-                stored, rejection, sends.admission.maxMessageBytes(), withoutReceiver, withoutOrigin, duplicates);
+                stored,
+                rejection,
+                sends.admission.maxMessageBytes(),
+                withoutReceiver,
+                withoutOrigin,
+                duplicates,
+                warning);
+    }
+
+    /** Covers messages that are published at once. The subscriptions that a message names are checked when it is stored. */
+    private @Nullable Overflow overflow(Client client, ImportedMessage message, MessageRef content) {
+        boolean isDelayed = content.deliveryTimeMillis() > shard.clock().currentTimeMillis() && message.canBeDelayed();
+        if (isDelayed || message.namesHolders()) return null;
+        List<Overflow> found = new ArrayList<>(1);
+        BiPredicate<DestinationName, MessageRef> overflows = (name, copy) -> {
+            Destination target = shard.state().find(name.isTopic(), name.name());
+            if (target != null)
+                backlogs.overflow(target, copy, client.publisher()).ifPresent(found::add);
+            return !found.isEmpty();
+        };
+        var source = new DestinationName(message.isTopic(), message.name());
+        boolean isFound = isForwarded(message)
+                ? sends.admission.anyCopy(source, content, overflows)
+                : overflows.test(source, content);
+        // anyCopy is also true for invalid rules, which storing the message reports
+        return isFound && !found.isEmpty() ? found.getFirst() : null;
     }
 
     /** Passes a large message with its uploaded body to a step that stores it, and ends the upload. */
@@ -166,8 +216,6 @@ public final class MessageImporter {
             ImportedMessage message,
             Map<Destination, Set<Subscription>> recipients,
             MessageRef content) {
-        sends.admission.checkRoom();
-        if (createsDestination(message)) destinations.declare(message.isTopic(), message.name());
         markPriority(message, content);
         if (message.isNew()) admitTiming(message, recipients, content);
         if (message.consumed()) {

@@ -92,6 +92,7 @@ public record ImportedMessage(
      * @param withoutReceiver accepted messages that no subscription selects and no retention keeps
      * @param withoutOrigin   accepted dead letters whose subscription is missing or ambiguous
      * @param duplicates      accepted messages that were dropped for their deduplication ID
+     * @param overflow        names a subscription that drops its oldest messages for the accepted ones; empty if none does
      */
     public record Result(
             int imported,
@@ -99,5 +100,9 @@ public record ImportedMessage(
             int maxMessageBytes,
             int withoutReceiver,
             int withoutOrigin,
-            int duplicates) {}
+            int duplicates,
+            String overflow) {
+        /** Part of the rejection of a copy that does not fit into a subscription of its topic. */
+        public static final String WOULD_DROP = "would drop its oldest messages";
+    }
 }

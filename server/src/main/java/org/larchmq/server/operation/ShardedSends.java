@@ -31,7 +31,7 @@ final class ShardedSends {
 
     static final RecordMerge IMPORTED = RecordMerge.of(ImportedMessage.Result.class)
             .sum("imported", "withoutReceiver", "withoutOrigin", "duplicates")
-            .first("rejection", "maxMessageBytes")
+            .first("rejection", "maxMessageBytes", "overflow")
             .build();
 
     private ShardedSends() {}
@@ -96,8 +96,8 @@ final class ShardedSends {
                 .toList();
         if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-        // a shard that still runs release 0.3 does not send these counts
-        Map<String, Object> result = Json.of("withoutReceiver", 0L, "withoutOrigin", 0L, "duplicates", 0L);
+        // a shard that still runs an earlier release may not send these fields
+        Map<String, Object> result = Json.of("withoutReceiver", 0L, "withoutOrigin", 0L, "duplicates", 0L, "overflow", "");
         long began = System.nanoTime();
         for (int start = 0, end = 0; start < lines.size(); start = end) {
             while (end < lines.size() && owners.get(end).equals(owners.get(start))) end++;

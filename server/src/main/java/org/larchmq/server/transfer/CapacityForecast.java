@@ -63,6 +63,7 @@ final class CapacityForecast {
     private final long maxScheduled;
     private final long scheduledBefore;
     private long scheduled;
+    private boolean hasWarnedOfOverflow;
     private @Nullable MqttForecast mqtt;
 
     private record Timer(Address destination, String key) {}
@@ -92,6 +93,11 @@ final class CapacityForecast {
     private record Holder(BacklogLimits limits, Map<SubscriptionRef, Backlog> backlogs) {
         boolean hasLimit(SubscriptionRef subscription) {
             return limits.applyTo(isMqtt(subscription));
+        }
+
+        /** Such a subscription counts a delayed message only when it is due. */
+        boolean drops(SubscriptionRef subscription) {
+            return limits.drops(isMqtt(subscription));
         }
 
         boolean sparesInFlight(SubscriptionRef subscription) {
@@ -150,12 +156,12 @@ final class CapacityForecast {
     }
 
     /** @throws IllegalArgumentException naming the limit */
-    void add(ImportedMessage message) throws IOException {
+    void add(ImportedMessage message, Consumer<String> warnings) throws IOException {
         Address address = new Address(message.isTopic(), message.name());
         if (!message.consumed() || !Wildcards.isPattern(message.name())) create(address);
         if (message.consumed()) return;
         if (!message.isNew()) {
-            addStored(address, message);
+            addStored(address, message, warnings);
             return;
         }
         TimingProperties.Found found = timing.read(message.content());
@@ -174,7 +180,7 @@ final class CapacityForecast {
                 create(target);
                 if (key != null && timersWithThoseOf(target).contains(new Timer(target, key))) continue;
                 if (key != null && timers.size() < MAX_TIMERS) timers.add(new Timer(target, key));
-                addStored(target, message);
+                addStored(target, message, warnings);
             }
         } catch (ProtocolException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
@@ -218,27 +224,31 @@ final class CapacityForecast {
     private void cancelTimer(Address address, String key) throws IOException {
         if (!timersWithThoseOf(address).remove(new Timer(address, key))) return;
         scheduled--;
-        holder(address).backlogs().values().forEach(backlog -> backlog.messages = Math.max(0, backlog.messages - 1));
+        Holder holder = holder(address);
+        holder.backlogs().forEach((subscription, backlog) -> {
+            if (!holder.drops(subscription)) backlog.messages = Math.max(0, backlog.messages - 1);
+        });
     }
 
-    private void addStored(Address address, ImportedMessage message) throws IOException {
-        if (message.content().deliveryTimeMillis() > System.currentTimeMillis()
-                && message.canBeDelayed()
-                && scheduled++ == Math.max(maxScheduled, scheduledBefore))
+    private void addStored(Address address, ImportedMessage message, Consumer<String> warnings) throws IOException {
+        boolean isDelayed =
+                message.content().deliveryTimeMillis() > System.currentTimeMillis() && message.canBeDelayed();
+        if (isDelayed && scheduled++ == Math.max(maxScheduled, scheduledBefore))
             throw exceeded("the message would exceed schedule.max (" + maxScheduled + ")");
 
-        addTo(address, message);
+        addTo(address, message, isDelayed, warnings);
         if (!address.isTopic() || !message.subscriptions().isEmpty()) return;
         for (Address pattern : patterns) {
-            if (!pattern.equals(address) && Wildcards.matches(pattern.name(), address.name())) addTo(pattern, message);
+            if (!pattern.equals(address) && Wildcards.matches(pattern.name(), address.name()))
+                addTo(pattern, message, isDelayed, warnings);
         }
     }
 
-    /** The broker refuses a message if any subscription is full. One that drops its oldest counts only if the line names it. */
-    private void addTo(Address address, ImportedMessage message) throws IOException {
+    /** The broker refuses a message if any subscription is full. One that drops its oldest refuses only a copy that it would get. */
+    private void addTo(Address address, ImportedMessage message, boolean isDelayed, Consumer<String> warnings)
+            throws IOException {
         Holder holder = holder(address);
         BacklogLimits limit = holder.limits();
-        if (limit.dropsOldest() && message.subscriptions().isEmpty()) return;
         Set<SubscriptionRef> named = new HashSet<>();
         Set<SubscriptionRef> inFlight = new HashSet<>();
         for (SubscriptionRef each : message.subscriptions()) {
@@ -253,7 +263,8 @@ final class CapacityForecast {
             if (!backlog.counts(priority, isAmong(each.getKey(), inFlight))) continue;
             boolean isMqtt = isMqtt(each.getKey());
             boolean drops = limit.drops(isMqtt);
-            if (drops && (!isAmong(each.getKey(), named) || backlog.messages == 0)) continue;
+            boolean getsItNow = !isDelayed && (named.isEmpty() || isAmong(each.getKey(), named));
+            if (drops && (!getsItNow || backlog.messages == 0 || (message.isNew() && hasWarnedOfOverflow))) continue;
             String reached = "";
             if (backlog.messages >= limit.messagesOf(isMqtt))
                 reached = limit.messageSetting(isMqtt).name() + " (" + limit.messagesOf(isMqtt) + ")";
@@ -263,12 +274,19 @@ final class CapacityForecast {
                 reached = "limit.age (" + Units.duration(limit.ageMillis()) + ")";
             if (reached.isEmpty()) continue;
             String name = address.isTopic() ? "subscription '" + each.getKey().name() + "' of " : "";
+            if (drops && message.isNew()) {
+                hasWarnedOfOverflow = true;
+                warnings.accept(name + address + " would exceed " + reached
+                        + " and drop its oldest messages, as may others; raise the limit to keep them");
+                continue;
+            }
             holder.backlogs().clear();
             throw exceeded(name + address + " would exceed " + reached);
         }
         long ageMillis = message.storedAtMillis() == 0 ? 0 : System.currentTimeMillis() - message.storedAtMillis();
         holder.backlogs().forEach((subscription, backlog) -> {
             if (!named.isEmpty() && !isAmong(subscription, named)) return;
+            if (isDelayed && holder.drops(subscription)) return;
             if (!backlog.counts(priority, isAmong(subscription, inFlight))) return;
             backlog.add(priority, sizeBytes);
             backlog.ageMillis = Math.max(backlog.ageMillis, ageMillis);
@@ -296,7 +314,7 @@ final class CapacityForecast {
                         Optional.of(String.valueOf(source.getOrDefault("client", ""))));
                 if (!holder.hasLimit(subscription)) continue;
                 Backlog backlog = measure(source, holder.sparesInFlight(subscription));
-                backlog.messages += figure(address, "delayed");
+                if (!holder.drops(subscription)) backlog.messages += figure(address, "delayed");
                 holder.backlogs().put(subscription, backlog);
             }
         } else if (!address.isTopic()) {

@@ -130,7 +130,7 @@ final class ImportCheck extends ImportPass {
             if (!acceptsRecipients(number, message, fields)) return;
             owners.addMessage(number, message);
             head = pending(number, fields, message);
-            if (capacity != null) capacity.add(message);
+            if (capacity != null) capacity.add(message, warning -> warnings.accept("line " + number + ": " + warning));
             warnOfEarlyDelivery(number, message);
             if (!message.isTopic() && seenQueues.add(message.name())) warnOfLastValues(message.name());
         } catch (IllegalArgumentException e) {

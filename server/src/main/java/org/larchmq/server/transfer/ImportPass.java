@@ -118,7 +118,10 @@ abstract class ImportPass implements FileEntries.Handler {
             arguments.putAll(upload);
             Map<String, Object> result = send(batch, arguments);
             List<Pending> accepted = batch.subList(0, (int) number(result, "imported"));
-            boolean isRejected = accepted.isEmpty() || !"".equals(result.get("rejection"));
+            String rejection = String.valueOf(result.get("rejection"));
+            // selectors and consumers see a batch only after its commit, so the rest may fit now
+            boolean mayFit = rejection.contains(ImportedMessage.Result.WOULD_DROP);
+            boolean isRejected = accepted.isEmpty() || (!rejection.isEmpty() && !mayFit);
             messages += accepted.stream().mapToLong(Pending::copies).sum();
             expired += accepted.stream()
                     .filter(Pending::isExpired)
@@ -128,8 +131,7 @@ abstract class ImportPass implements FileEntries.Handler {
             withoutOrigin += number(result, "withoutOrigin");
             duplicates += number(result, "duplicates");
             accepted.clear();
-            if (isRejected && !batch.isEmpty())
-                invalid(batch.remove(0).number(), String.valueOf(result.get("rejection")));
+            if (isRejected && !batch.isEmpty()) invalid(batch.remove(0).number(), rejection);
         }
     }
 

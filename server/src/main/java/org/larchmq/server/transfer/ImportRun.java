@@ -28,6 +28,8 @@ final class ImportRun extends ImportPass {
     private final DefinitionImport definitions;
     private final BooleanSupplier isStopRequested;
     private final long lastSessionLine;
+    private final Consumer<String> warnings;
+    private boolean hasWarnedOfOverflow;
 
     /** @param lastSessionLine the last line with MQTT sessions, or 0 */
     ImportRun(
@@ -41,6 +43,7 @@ final class ImportRun extends ImportPass {
         this.lastSessionLine = lastSessionLine;
         this.isStopRequested = isStopRequested;
         this.client = client;
+        this.warnings = warnings;
         this.definitions = new DefinitionImport(client, existing, false, warnings);
     }
 
@@ -96,7 +99,13 @@ final class ImportRun extends ImportPass {
     Map<String, Object> send(List<Pending> lines, Map<String, Object> arguments) throws IOException {
         long first = lines.get(0).number();
         long last = lines.getLast().number();
-        return call(arguments, first, "Lines " + first + " to " + last + " may or may not have been imported. ");
+        Map<String, Object> result =
+                call(arguments, first, "Lines " + first + " to " + last + " may or may not have been imported. ");
+        if (!hasWarnedOfOverflow && result.get("overflow") instanceof String overflow && !overflow.isEmpty()) {
+            hasWarnedOfOverflow = true;
+            warnings.accept("The import fills at least one subscription: " + overflow);
+        }
+        return result;
     }
 
     /** Never retries, since a batch without an answer may have been stored. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -184,6 +185,93 @@ class MqttStateTest {
                 assertThat(List.of(panel.take().text(), panel.take().text())).containsExactly("2", "3");
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"heat", "+"})
+    void aScheduledCopyThatHasBecomeDueStopsAtAFullSubscription(String filter) throws Exception {
+        String copy = "{'destination':'topic://heat','id':'ID:3ac50a0ce3a14d20-%d','deliveryTime':'%s','body':'%1$d'}";
+        String due = "2020-01-01T00:00:00Z";
+        String later = "2999-01-01T00:00:00Z";
+        String file = lines(
+                copy.formatted(8, later),
+                copy.formatted(1, due),
+                copy.formatted(2, due),
+                copy.formatted(9, later),
+                copy.formatted(3, due));
+        try (var target = new AdministeredBroker(directory.resolve("target"), MQTT, "mqtt.maxQueued=2").start()) {
+            try (var panel = connect(target, "panel")) {
+                panel.subscribe(filter, 1);
+                panel.disconnect();
+            }
+            assertThat(target.larchmq("import", file).err()).contains("mqtt.maxQueued", "--from-line 5");
+            assertThat(target.larchmq("import", file, "--from-line=4", "--dry-run")
+                            .err())
+                    .contains("line 5: ", "mqtt.maxQueued (2)", "would stop");
+            ok(target, "destination", "set", "topic://#", "mqtt.maxQueued", "3");
+            ok(target, "import", file, "--from-line=5", "--dry-run");
+            ok(target, "import", file, "--from-line=5");
+            try (var panel = connect(target, "panel")) {
+                for (int i = 1; i <= 3; i++) assertThat(panel.take().text()).isEqualTo("" + i);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mqtt.maxQueued", "limit.messages", "limit.bytes"})
+    void anImportWarnsIfNewMessagesMakeASubscriptionDrop(String limit) throws Exception {
+        String line = "{'destination':'other','body':'" + "x".repeat(1000) + "'}";
+        String two = lines(line, line);
+        String four = lines(line, line, line, line);
+        try (var target = new AdministeredBroker(directory.resolve("target"), MQTT).start()) {
+            if (limit.startsWith("mqtt")) {
+                try (var panel = connect(target, "panel")) {
+                    panel.subscribe("heat", 1);
+                    panel.disconnect();
+                }
+            } else {
+                ok(target, "subscription", "create", "heat", "audit");
+                ok(target, "destination", "set", "topic://heat", "limit.whenFull", "drop-oldest");
+            }
+            ok(target, "destination", "set", "topic://heat", limit, limit.endsWith("bytes") ? "2500B" : "2");
+            ok(target, "destination", "set", "queue://source", "forward.redirectTo", "topic://heat");
+
+            for (String to : List.of("--to=topic://heat", "--to=source")) {
+                assertThat(ok(target, "import", four, to, "--dry-run").err())
+                        .containsOnlyOnce("drop its oldest")
+                        .contains(limit);
+            }
+            assertThat(ok(target, "import", two, "--to=topic://heat", "--dry-run").err())
+                    .doesNotContain("drop");
+            assertThat(ok(target, "import", two, "--to=topic://heat").err()).doesNotContain("drop");
+            for (String to : List.of("--to=topic://heat", "--to=source")) {
+                assertThat(ok(target, "import", four, to).err())
+                        .containsOnlyOnce("drops its oldest")
+                        .contains(limit);
+            }
+            awaitDropped(target, 8);
+        }
+    }
+
+    @Test
+    void onlyTheCopiesThatASubscriptionSelectsFillIt() throws Exception {
+        String copy = "{'destination':'topic://heat','id':'ID:3ac50a0ce3a14d20-%d','properties':{'room':%d}}";
+        int[] rooms = {1, 2, 2, 1, 2, 1};
+        String file = lines(IntStream.range(0, rooms.length)
+                .mapToObj(i -> copy.formatted(i + 1, rooms[i]))
+                .toArray(String[]::new));
+        try (var target = new AdministeredBroker(directory.resolve("target")).start()) {
+            ok(target, "subscription", "create", "heat", "audit", "--selector=room = 1");
+            ok(target, "destination", "set", "topic://heat", "limit.whenFull", "drop-oldest");
+            ok(target, "destination", "set", "topic://heat", "limit.messages", "2");
+            assertThat(target.larchmq("import", file).err()).contains("'audit'", "--from-line 6");
+        }
+    }
+
+    private String lines(String... lines) throws IOException {
+        Path file = Files.createTempFile(directory, "lines", ".jsonl");
+        return Files.writeString(file, String.join("\n", lines).replace('\'', '"'))
+                .toString();
     }
 
     @Test
