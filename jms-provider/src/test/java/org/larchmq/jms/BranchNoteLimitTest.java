@@ -15,12 +15,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.jms.extension.LarchMessages;
 import org.slf4j.LoggerFactory;
 
 /** The broker remembers a limited number of {@code onReturn} requests for the messages in XA branches. */
 @NullMarked
+@Tag("slow")
 class BranchNoteLimitTest extends XaFixture {
     private static final int MESSAGES = 10_002;
 
