@@ -103,8 +103,8 @@ public final class MessageImporter {
     }
 
     /**
-     * Stores messages in order, and stops at the first that is rejected. A copy is rejected if a subscription would drop messages
-     * for it. A new message is stored like a sent one, and the result names the subscription.
+     * Stores messages in order, and stops at the first that is rejected. If a subscription would drop messages for one,
+     * that is rejected, or else the result names the subscription; see {@link ImportedMessage#mayDisplace}.
      *
      * @param uploadId names the body of the only message, or is empty
      */
@@ -137,7 +137,7 @@ public final class MessageImporter {
                     sends.admission.checkRoom();
                     if (createsDestination(message)) destinations.declare(message.isTopic(), message.name());
                     Overflow overflow = checksOverflow ? overflow(client, message, content) : null;
-                    if (overflow != null && !message.isNew())
+                    if (overflow != null && !message.mayDisplace())
                         throw new ProtocolException(ErrorCode.LIMIT_REACHED, overflow.refusal());
                     if (!store(client, message, recipients, content)) duplicates++;
                     else if (overflow != null && warning.isEmpty() && !StoredPriority.isCancel(content))

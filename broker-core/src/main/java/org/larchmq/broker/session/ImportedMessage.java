@@ -65,6 +65,14 @@ public record ImportedMessage(
     }
 
     /**
+     * Whether a full subscription may drop its oldest messages for this one, as it does for a send. That is not so for the backlogs
+     * and delayed messages that an export has, which would displace each other.
+     */
+    public boolean mayDisplace() {
+        return !namesHolders() && (isNew || content.deliveryTimeMillis() == 0);
+    }
+
+    /**
      * Whether a delivery time in the future delays it. The schedule delivers to a whole destination, and a dead letter or redriven
      * message was available before that time where it was exported, unless it is a retry.
      */

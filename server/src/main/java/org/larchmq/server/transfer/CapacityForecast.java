@@ -244,7 +244,7 @@ final class CapacityForecast {
         }
     }
 
-    /** The broker refuses a message if any subscription is full. One that drops its oldest refuses only a copy that it would get. */
+    /** The broker refuses a message if any subscription is full. One that drops its oldest refuses only what may not displace others. */
     private void addTo(Address address, ImportedMessage message, boolean isDelayed, Consumer<String> warnings)
             throws IOException {
         Holder holder = holder(address);
@@ -264,7 +264,7 @@ final class CapacityForecast {
             boolean isMqtt = isMqtt(each.getKey());
             boolean drops = limit.drops(isMqtt);
             boolean getsItNow = !isDelayed && (named.isEmpty() || isAmong(each.getKey(), named));
-            if (drops && (!getsItNow || backlog.messages == 0 || (message.isNew() && hasWarnedOfOverflow))) continue;
+            if (drops && (!getsItNow || backlog.messages == 0 || (message.mayDisplace() && hasWarnedOfOverflow))) continue;
             String reached = "";
             if (backlog.messages >= limit.messagesOf(isMqtt))
                 reached = limit.messageSetting(isMqtt).name() + " (" + limit.messagesOf(isMqtt) + ")";
@@ -274,7 +274,7 @@ final class CapacityForecast {
                 reached = "limit.age (" + Units.duration(limit.ageMillis()) + ")";
             if (reached.isEmpty()) continue;
             String name = address.isTopic() ? "subscription '" + each.getKey().name() + "' of " : "";
-            if (drops && message.isNew()) {
+            if (drops && message.mayDisplace()) {
                 hasWarnedOfOverflow = true;
                 warnings.accept(name + address + " would exceed " + reached
                         + " and drop its oldest messages, as may others; raise the limit to keep them");

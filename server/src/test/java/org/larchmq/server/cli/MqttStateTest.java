@@ -254,8 +254,24 @@ class MqttStateTest {
     }
 
     @Test
+    void replayedCopiesMakeASubscriptionDropAsSendsDo() throws Exception {
+        String copy = "{'destination':'other','id':'ID:3ac50a0ce3a14d20-%d'}";
+        String file = lines(copy.formatted(1), copy.formatted(2), copy.formatted(3));
+        try (var target = new AdministeredBroker(directory.resolve("target")).start()) {
+            ok(target, "subscription", "create", "heat", "audit");
+            ok(target, "destination", "set", "topic://heat", "limit.whenFull", "drop-oldest");
+            ok(target, "destination", "set", "topic://heat", "limit.messages", "2");
+            assertThat(ok(target, "import", file, "--to=topic://heat", "--dry-run").err())
+                    .contains("drop its oldest");
+            assertThat(ok(target, "import", file, "--to=topic://heat").err()).contains("drops its oldest");
+            awaitDropped(target, 1);
+        }
+    }
+
+    @Test
     void onlyTheCopiesThatASubscriptionSelectsFillIt() throws Exception {
-        String copy = "{'destination':'topic://heat','id':'ID:3ac50a0ce3a14d20-%d','properties':{'room':%d}}";
+        String copy = "{'destination':'topic://heat','id':'ID:3ac50a0ce3a14d20-%d','deliveryTime':'2020-01-01T00:00:00Z',"
+                + "'properties':{'room':%d}}";
         int[] rooms = {1, 2, 2, 1, 2, 1};
         String file = lines(IntStream.range(0, rooms.length)
                 .mapToObj(i -> copy.formatted(i + 1, rooms[i]))
