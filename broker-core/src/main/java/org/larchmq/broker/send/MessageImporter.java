@@ -349,7 +349,8 @@ public final class MessageImporter {
         if (message.isNew()) refused = sends.admission.retaining().admit(target, content, isScheduled);
         if (refused != null) throw new ProtocolException(refused.code(), refused.why());
         if (isScheduled) makeIdUnique(target, content);
-        // an older leader would count the queue's time to live from now, and could discard the message as soon as it is due
+        // an older leader would count the queue's time to live from now, and could discard the message as soon as it is
+        // due
         if (trail != null && !target.isTopic() && shard.journal().supports(FeatureLevel.V5)) {
             scheduleWithTrail(target, trail, content);
             return true;

@@ -68,7 +68,10 @@ class SpaceReportTest {
     @Test
     void anUnfinishedUploadIsNamedAlthoughOthersKeepMore() {
         for (int queue = 0; queue < 30; queue++)
-            client.send(client.queue("q" + queue), SimulatedClient.message(7, queue, new byte[100], true, 4, 0), code -> {});
+            client.send(
+                    client.queue("q" + queue),
+                    SimulatedClient.message(7, queue, new byte[100], true, 4, 0),
+                    code -> {});
         broker.administer(shard -> shard.changes().importPart("abandoned", 0, new byte[10]));
 
         assertThat(space().holders().getLast().toString()).contains("TRANSFER", "an import", "bytes=10");

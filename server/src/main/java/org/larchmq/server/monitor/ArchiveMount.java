@@ -30,11 +30,12 @@ public record ArchiveMount(Path file, String archive, String mountPoint) {
         String name = StatusFiles.nameOf(archive);
         if (Files.notExists(file)) return new ArchiveMount(file, name, "");
         try {
-            return new ArchiveMount(
-                    file, name, (String) Objects.requireNonNull(StatusFiles.read(file).get("mountPoint")));
+            return new ArchiveMount(file, name, (String)
+                    Objects.requireNonNull(StatusFiles.read(file).get("mountPoint")));
         } catch (IOException | RuntimeException e) {
             throw new IOException(
-                    file + " is unreadable. Remedy: make sure that the archive's file system is mounted, and delete that file",
+                    file
+                            + " is unreadable. Remedy: make sure that the archive's file system is mounted, and delete that file",
                     e);
         }
     }

@@ -97,7 +97,8 @@ final class ShardedSends {
         if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
         // a shard that still runs an earlier release may not send these fields
-        Map<String, Object> result = Json.of("withoutReceiver", 0L, "withoutOrigin", 0L, "duplicates", 0L, "overflow", "");
+        Map<String, Object> result =
+                Json.of("withoutReceiver", 0L, "withoutOrigin", 0L, "duplicates", 0L, "overflow", "");
         long began = System.nanoTime();
         for (int start = 0, end = 0; start < lines.size(); start = end) {
             while (end < lines.size() && owners.get(end).equals(owners.get(start))) end++;

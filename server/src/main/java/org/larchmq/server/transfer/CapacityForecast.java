@@ -264,7 +264,8 @@ final class CapacityForecast {
             boolean isMqtt = isMqtt(each.getKey());
             boolean drops = limit.drops(isMqtt);
             boolean getsItNow = !isDelayed && (named.isEmpty() || isAmong(each.getKey(), named));
-            if (drops && (!getsItNow || backlog.messages == 0 || (message.mayDisplace() && hasWarnedOfOverflow))) continue;
+            if (drops && (!getsItNow || backlog.messages == 0 || (message.mayDisplace() && hasWarnedOfOverflow)))
+                continue;
             String reached = "";
             if (backlog.messages >= limit.messagesOf(isMqtt))
                 reached = limit.messageSetting(isMqtt).name() + " (" + limit.messagesOf(isMqtt) + ")";

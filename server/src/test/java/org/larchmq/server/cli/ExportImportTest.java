@@ -306,7 +306,8 @@ class ExportImportTest {
             ok(broker.larchmq("import", fileWith("{\"destination\":\"topic://l.*\",\"consumed\":true}")));
         }
 
-        assertThat(Files.readAllLines(export(broker, "topic://l.*", "--retained"))).hasSize(1);
+        assertThat(Files.readAllLines(export(broker, "topic://l.*", "--retained")))
+                .hasSize(1);
     }
 
     @Test

@@ -241,7 +241,8 @@ class MqttStateTest {
                         .containsOnlyOnce("drop its oldest")
                         .contains(limit);
             }
-            assertThat(ok(target, "import", two, "--to=topic://heat", "--dry-run").err())
+            assertThat(ok(target, "import", two, "--to=topic://heat", "--dry-run")
+                            .err())
                     .doesNotContain("drop");
             assertThat(ok(target, "import", two, "--to=topic://heat").err()).doesNotContain("drop");
             for (String to : List.of("--to=topic://heat", "--to=source")) {
@@ -261,7 +262,8 @@ class MqttStateTest {
             ok(target, "subscription", "create", "heat", "audit");
             ok(target, "destination", "set", "topic://heat", "limit.whenFull", "drop-oldest");
             ok(target, "destination", "set", "topic://heat", "limit.messages", "2");
-            assertThat(ok(target, "import", file, "--to=topic://heat", "--dry-run").err())
+            assertThat(ok(target, "import", file, "--to=topic://heat", "--dry-run")
+                            .err())
                     .contains("drop its oldest");
             assertThat(ok(target, "import", file, "--to=topic://heat").err()).contains("drops its oldest");
             awaitDropped(target, 1);
@@ -270,8 +272,9 @@ class MqttStateTest {
 
     @Test
     void onlyTheCopiesThatASubscriptionSelectsFillIt() throws Exception {
-        String copy = "{'destination':'topic://heat','id':'ID:3ac50a0ce3a14d20-%d','deliveryTime':'2020-01-01T00:00:00Z',"
-                + "'properties':{'room':%d}}";
+        String copy =
+                "{'destination':'topic://heat','id':'ID:3ac50a0ce3a14d20-%d','deliveryTime':'2020-01-01T00:00:00Z',"
+                        + "'properties':{'room':%d}}";
         int[] rooms = {1, 2, 2, 1, 2, 1};
         String file = lines(IntStream.range(0, rooms.length)
                 .mapToObj(i -> copy.formatted(i + 1, rooms[i]))

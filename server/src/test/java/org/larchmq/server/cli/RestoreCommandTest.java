@@ -171,7 +171,13 @@ class RestoreCommandTest {
         ArchiveSource source = new ArchiveSource() {
             @Override
             public Extent extent() {
-                return new Extent(storeId, 1000 * seconds, log.startOffset().orElseThrow(), endOffset, 9, Optional.of("# " + seconds));
+                return new Extent(
+                        storeId,
+                        1000 * seconds,
+                        log.startOffset().orElseThrow(),
+                        endOffset,
+                        9,
+                        Optional.of("# " + seconds));
             }
 
             @Override

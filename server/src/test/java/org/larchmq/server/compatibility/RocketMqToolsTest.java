@@ -130,11 +130,13 @@ class RocketMqToolsTest {
         try (var other = new RemotingClient(broker.protocolPort("rocketmq.port"), name, name)) {
             other.subscribe("blue");
             await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(broker.larchmq("check").out()).contains(name, "different filters"));
+                    .untilAsserted(
+                            () -> assertThat(broker.larchmq("check").out()).contains(name, "different filters"));
 
             other.subscribe("red");
             await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(broker.larchmq("check").out()).doesNotContain("different filters"));
+                    .untilAsserted(
+                            () -> assertThat(broker.larchmq("check").out()).doesNotContain("different filters"));
         }
     }
 

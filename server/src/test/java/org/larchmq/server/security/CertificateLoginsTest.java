@@ -95,8 +95,8 @@ class CertificateLoginsTest {
         TestCertificate factory = DEVICES.subordinate("CN=Factory");
         CertificateLogins logins =
                 loginsTrusting(DEVICES.certificatePem() + factory.certificatePem() + OFFICE.certificatePem());
-        AccessRules unbound = RulesYaml.parse(RulesYaml.format(AccessRules.of(List.of(), RULES.roles())
-                        .unbind("device", "ca:cn=devices")))
+        AccessRules unbound = RulesYaml.parse(RulesYaml.format(
+                        AccessRules.of(List.of(), RULES.roles()).unbind("device", "ca:cn=devices")))
                 .withUser("root", user -> RULES.user("root"))
                 .withUser("backend", user -> user);
 

@@ -88,7 +88,8 @@ final class ClientId {
         for (ShardConnection shard : shards.all()) {
             if (shard.link().end() != null) continue;
             ending.step(() -> shard.ifConnected(on -> {
-                if (on.supports(Protocol.RELEASE_CLIENT_ID_VERSION)) on.callOrThrow(time.forBrokerMillis(), request(""));
+                if (on.supports(Protocol.RELEASE_CLIENT_ID_VERSION))
+                    on.callOrThrow(time.forBrokerMillis(), request(""));
             }));
         }
         ending.end();
