@@ -45,6 +45,9 @@ final class ContinuousBackup {
     /** For how long the broker must warn of lost files, until it has been told. */
     private @Nullable Duration unreportedLoss;
 
+    /** Whether an unreadable status may have hidden a loss, until the broker has been told. */
+    private boolean hasUnreportedDoubt;
+
     /** Null until the archive has been checked. */
     private @Nullable ArchiveMount mount;
 
@@ -64,6 +67,7 @@ final class ContinuousBackup {
     void run(LongSupplier options) throws IOException {
         DataOwner.requireForWriting(data);
         ArchiveStatus status = ArchiveStatus.of(data, archive);
+        hasUnreportedDoubt = status.isFileUnreadable();
         // before the archive is touched, whose disk may hang
         if (!Files.exists(status.file())) report(status.with(status.archivedAt(), ArchiveStatus.STARTING));
         long keepMillis;
@@ -192,6 +196,8 @@ final class ContinuousBackup {
             if (unreportedLoss != null)
                 ArchiveLoss.record(data, archive, Instant.now(), Instant.now().plus(unreportedLoss));
             unreportedLoss = null;
+            if (hasUnreportedDoubt) ArchiveLoss.recordDoubt(data, archive, Instant.now());
+            hasUnreportedDoubt = false;
             status.write();
             recordMount();
             isStatusFailing = false;

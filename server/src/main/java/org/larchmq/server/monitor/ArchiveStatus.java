@@ -30,6 +30,8 @@ public record ArchiveStatus(
         String problem,
         boolean cannotStart,
         Map<String, Long> sequences) {
+    private static final String UNREADABLE = "its status is unreadable";
+
     static final Duration MAX_AGE = Duration.ofMinutes(5);
 
     /** The problems of a backup that is on its way to its first point. */
@@ -47,6 +49,11 @@ public record ArchiveStatus(
         if (!Files.exists(file)) return new ArchiveStatus(file, name, Instant.now(), "", false, Map.of());
         ArchiveStatus last = read(file);
         return new ArchiveStatus(file, name, last.archivedAt, "", false, last.sequences);
+    }
+
+    /** Whether the file exists but is damaged, as after a power loss, so that the newest sequence numbers are unknown. */
+    public boolean isFileUnreadable() {
+        return Files.exists(file) && read(file).problem.equals(UNREADABLE);
     }
 
     /** Returns the archive that is furthest behind; empty if no backup has followed this broker. */
@@ -78,7 +85,7 @@ public record ArchiveStatus(
         } catch (IOException | RuntimeException e) {
             Instant modified = Instant.ofEpochMilli(file.toFile().lastModified());
             return new ArchiveStatus(
-                    file, "an unknown directory", modified, "its status is unreadable", false, Map.of());
+                    file, "an unknown directory", modified, UNREADABLE, false, Map.of());
         }
     }
 

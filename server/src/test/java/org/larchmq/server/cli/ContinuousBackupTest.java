@@ -281,6 +281,22 @@ class ContinuousBackupTest {
     }
 
     @Test
+    void anUnreadableStatusCannotHideThatAnArchiveWasEmptied() throws Exception {
+        try (var broker = new AdministeredBroker(directory.resolve("data")).start()) {
+            try (var backup = new FollowingBackup(broker.data, archive)) {
+                awaitPoint(archive);
+            }
+            Files.move(archive, directory.resolve("old-disk"));
+            Files.writeString(ArchiveStatus.of(broker.data, archive).file(), "");
+
+            try (var backup = new FollowingBackup(broker.data, archive)) {
+                awaitPoint(archive);
+                assertArchiveCheck(broker, 1, "may have lost files");
+            }
+        }
+    }
+
+    @Test
     void anArchiveThatWasEmptiedBeginsAgainAndWarnsUntilTheLossIsAccepted() throws Exception {
         try (var broker = new AdministeredBroker(directory.resolve("data")).start()) {
             try (var backup = new FollowingBackup(broker.data, archive)) {
