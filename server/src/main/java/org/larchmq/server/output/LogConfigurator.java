@@ -50,6 +50,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
             context.getLogger("org.larchmq.cluster.group.Group").setLevel(root.getLevel());
         }
         context.getLogger("org.eclipse.jetty").setLevel(Level.ERROR); // strangers can cause its warnings at will
+        // a host without a network interface gets a random machine ID, which nothing depends on
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }
