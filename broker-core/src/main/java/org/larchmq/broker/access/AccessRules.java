@@ -354,6 +354,10 @@ public final class AccessRules {
     /** Refuses the external user of this name, whatever its certificate or groups. */
     public AccessRules block(String name) {
         checkBlockable(name);
+        if (name.startsWith(Identity.Source.CA + ":") && isBound(name)) {
+            throw new IllegalArgumentException("'" + name + "' is bound to a role, so a block would not keep out its"
+                    + " certificates; use `larchmq role unbind`, which blocks it too");
+        }
         return new AccessRules(users, roles, blocked.with(name));
     }
 
@@ -413,9 +417,11 @@ public final class AccessRules {
     /** A CA that loses its last binding is blocked, because it may still be trusted; see {@link #hasBlockedCa}. */
     public AccessRules unbind(String role, String binding) {
         AccessRules unbound = with(role(role).withoutBinding(binding));
-        boolean isLast =
-                unbound.roles().stream().noneMatch(each -> each.bindings().contains(binding));
-        return isOfCa(binding) && isLast ? unbound.block(binding.strip()) : unbound;
+        return isOfCa(binding) && !unbound.isBound(binding) ? unbound.block(binding.strip()) : unbound;
+    }
+
+    private boolean isBound(String binding) {
+        return roles().stream().anyMatch(each -> each.bindings().contains(binding));
     }
 
     private static boolean isOfCa(String binding) {

@@ -63,14 +63,14 @@ final class RulesInFile implements RuleEditor {
 
     @Override
     public String block(String name) {
-        change("user.block", name, "", rules -> rules.block(name));
+        change("user.block", name, "", rules -> rules.block(Bindings.normalizeBlocked(name)));
         return UserBlocks.summary(
                 name, Optional.ofNullable(settings.userFromSubject()).flatMap(pattern -> pattern.userOfText(name)));
     }
 
     @Override
     public void unblock(String name) {
-        change("user.unblock", name, "", rules -> rules.unblock(name));
+        change("user.unblock", name, "", rules -> rules.unblock(Bindings.normalizeBlocked(name)));
     }
 
     @Override

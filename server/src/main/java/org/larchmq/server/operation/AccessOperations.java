@@ -32,6 +32,7 @@ import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Node;
+import org.larchmq.server.security.Bindings;
 import org.larchmq.server.security.PermissionQuery;
 
 /** Operations on users, roles, permissions and the audit file. */
@@ -135,7 +136,7 @@ public final class AccessOperations {
                         .does(call -> change(
                                 call,
                                 "Unblocked user '" + call.get(USER) + "'",
-                                rules -> rules.unblock(call.get(USER)))),
+                                rules -> rules.unblock(Bindings.normalizeBlocked(call.get(USER))))),
                 reading("user blocked", "List the blocked users.")
                         .shards(ShardPlan.OWN_SHARD)
                         .by(ADMIN)

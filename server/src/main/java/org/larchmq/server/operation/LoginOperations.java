@@ -106,7 +106,8 @@ public final class LoginOperations {
         return "Unbound role '" + role + "' from " + binding
                 + (Bindings.sourceOf(binding) == Source.CA
                         ? ". If that CA now has no role, 'larchmq user blocked' lists it, and its certificates log in"
-                                + " only as local users who have no password. To end that too, remove it from tls.trust"
+                                + " only as local users who have no password, or through the binding of a CA above it."
+                                + " To end that too, remove it and those above it from tls.trust"
                         : "");
     }
 

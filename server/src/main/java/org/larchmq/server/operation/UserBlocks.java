@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.security.Bindings;
 import org.larchmq.server.security.CertificateLogins;
 
 /**
@@ -18,6 +19,8 @@ public final class UserBlocks {
     private UserBlocks() {}
 
     static Outcome block(Call call, String name) {
+        String entry = Bindings.normalizeBlocked(name);
+        if (entry.startsWith("ca:")) return AccessOperations.change(call, "Blocked " + entry, rules -> rules.block(entry));
         Optional<String> meant =
                 CertificateLogins.userOf(call.services().node().settings().authenticator(), name);
         String summary = summary(name, meant);

@@ -30,6 +30,16 @@ public final class Bindings {
         return source + ":" + (source.equals("ldap") ? LdapNames.normalize(group) : group);
     }
 
+    /** Returns an entry of the block list: a CA in the form of its binding, and a user's name unchanged. */
+    public static String normalizeBlocked(String name) {
+        try {
+            String binding = normalize(name);
+            return sourceOf(binding) == Identity.Source.CA ? binding : name;
+        } catch (IllegalArgumentException notABinding) {
+            return name;
+        }
+    }
+
     private static String authority(String subject) {
         try {
             return TrustedAuthorities.nameOf(SubjectNames.parse(subject));

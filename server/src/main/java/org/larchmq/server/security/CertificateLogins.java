@@ -81,7 +81,8 @@ public final class CertificateLogins {
         if (issuers.isEmpty() || !loggedIssuers.add(issuers)) return;
         LOG.warn(
                 "LMQ422 A certificate of {} can log in as the local user '{}' without that user's password, because no"
-                        + " role is bound to its CA. Remedy: if that is not intended, remove the CA from tls.trust",
+                        + " role is bound to its CA. Remedy: if that is not intended, block the CA with `larchmq user block ca:SUBJECT`,"
+                        + " or remove it from tls.trust",
                 issuers.stream().sorted().collect(Collectors.joining("' and 'ca:", "'ca:", "'")),
                 user);
     }

@@ -123,6 +123,19 @@ class CertificateLoginsTest {
                 .isEqualTo(RULES);
     }
 
+    @Test
+    void aBlockedCaMayBeWrittenLikeItsBinding() {
+        AccessRules rules = RulesYaml.parse("blocked: ['CA: CN=Devices, O=Example', 'ca:not a subject', Pump7]");
+
+        assertThat(rules.hasBlockedCa(Set.of("cn=devices,o=example"))).isTrue();
+        assertThat(rules.blocked().names()).contains("ca:not a subject", "Pump7");
+    }
+
+    @Test
+    void blockingABoundCaIsRefusedBecauseItsDevicesWouldStay() {
+        assertThatThrownBy(() -> RULES.block("ca:cn=devices")).hasMessageContaining("role unbind");
+    }
+
     /** A binding can also disappear with an edit of the users file, or with a restore. */
     @Test
     void aCaWhoseCertificatesReplacePasswordsIsLoggedOnce() throws Exception {

@@ -265,7 +265,7 @@ class FleetTest {
         main.call("user set", "user", "root", "password", "a long password", "roles", List.of("admin"));
         assertThat(run("role", "unbind", "viewer", office)).contains("user blocked", "tls.trust");
         assertThatThrownBy(() -> logInOverHttp(OFFICE.issue("root"))).isInstanceOf(AdminException.class);
-        run("user", "unblock", office);
+        run("user", "unblock", office.replace(",", ", "));
         assertThat(logInOverHttp(OFFICE.issue("root")).call("role list", Map.of()))
                 .containsKey("items");
         assertThatThrownBy(() -> wall.call("destination list", Map.of())).isInstanceOf(AdminException.class);
