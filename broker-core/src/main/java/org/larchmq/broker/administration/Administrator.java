@@ -228,6 +228,7 @@ public final class Administrator {
         return rooms.groups()
                 .findDifferingFilters()
                 .or(rooms.consumers()::findDifferingFilters)
+                .or(rooms.positions()::findDifferingFilters)
                 .orElse("");
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.guard.SessionGuard;
@@ -108,8 +109,20 @@ public final class GroupRegistry {
 
     private static Set<List<String>> filters(GroupMember member) {
         return member.subscriptions().stream()
-                .map(each -> List.of(each.name(), each.filterType(), each.filter()))
+                .map(each -> List.of(each.name(), each.filterType(), comparableFilter(each)))
                 .collect(Collectors.toSet());
+    }
+
+    /** Neither the order of tags nor the spaces around them matter. */
+    private static String comparableFilter(GroupMember.Subscription subscription) {
+        if (!subscription.filterType().equals("TAG")) return subscription.filter();
+        String tags = Stream.of(subscription.filter().split("\\|\\|", -1))
+                .map(String::trim)
+                .filter(tag -> !tag.isEmpty())
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining("||"));
+        return tags.isEmpty() ? "*" : tags;
     }
 
     private static void logMismatch(String name, Group group, GroupMember member) {
@@ -149,8 +162,9 @@ public final class GroupRegistry {
             if (!member.dividesQueues()) continue;
             for (GroupMember.Subscription each : member.applicationSubscriptions()) {
                 if (!each.kind().isTopic()) continue;
-                String other = filterByTopic.putIfAbsent(each.name(), each.filter());
-                if (other != null && !other.equals(each.filter())) return Optional.of(each.name());
+                String filter = comparableFilter(each);
+                String other = filterByTopic.putIfAbsent(each.name(), filter);
+                if (other != null && !other.equals(filter)) return Optional.of(each.name());
             }
         }
         return Optional.empty();

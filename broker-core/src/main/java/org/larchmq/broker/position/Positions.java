@@ -1,6 +1,7 @@
 package org.larchmq.broker.position;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class Positions {
     final DeliveryServices delivery;
     final WaitingReads waiting;
     final QueueReader reader;
+    final MixedGroups mixedGroups;
     final GroupCommits commits;
     final FailedMessages failures;
     final WarningPace warnings;
@@ -55,6 +57,7 @@ public final class Positions {
         this.delivery = delivery;
         this.waiting = new WaitingReads(shard);
         this.reader = new QueueReader(shard, delivery);
+        this.mixedGroups = new MixedGroups(delivery.feeds(), shard.clock()::nanoTime);
         this.commits = new GroupCommits(
                 shard,
                 delivery.feeds(),
@@ -92,6 +95,11 @@ public final class Positions {
     public boolean allowsBroadcasting(String topic) {
         return !policy.isSet(DestinationSettings.ROCKETMQ_BROADCASTING)
                 || policy.of(true, topic, DestinationSettings.ROCKETMQ_BROADCASTING);
+    }
+
+    /** Returns the subscription name of a group that is read with another filter than its attached consumers have. */
+    public Optional<String> findDifferingFilters() {
+        return mixedGroups.findDifferingFilters();
     }
 
     public QueueAssigner assigner() {

@@ -52,7 +52,10 @@ final class ReadStep implements PendingRequest.Step {
         }
         Subscription group = view.group();
 
-        if (group != null && !hasWaited && !read.isProbe()) services.reader.noteFilter(group, read.selector());
+        if (group != null && !hasWaited && !read.isProbe()) {
+            services.reader.noteFilter(group, read.selector());
+            services.mixedGroups.noteRead(group, read.selector());
+        }
         if (group != null && !read.isProbe()) services.delivery.pacing().warnIfPaced(group);
         long leftMillis = read.waitMillis() - request.ageMillis();
         if (!request.client().output().isWritable() || (view.isReset() && services.commits.isRunning(view))) {

@@ -54,6 +54,24 @@ class GroupRegistryTest extends GuardFixture {
     }
 
     @Test
+    void theOrderAndSpacingOfTagsIsNoDisagreement() {
+        try (var log = new CapturedLog(GroupRegistry.class)) {
+            joinWithTags("a||b");
+            joinWithTags("b || a");
+            assertThat(log.lines()).isEmpty();
+
+            joinWithTags("a");
+            assertThat(log.lines()).hasSize(1);
+        }
+    }
+
+    private void joinWithTags(String tags) {
+        var subscriptions = List.of(new GroupMember.Subscription(DestinationKind.TOPIC, "t", "TAG", tags, 1));
+        var member = new GroupMember("id", "", "", 0, true, false, "", subscriptions);
+        ask(broker.connectAs(""), new GroupRequest.Join("g", member));
+    }
+
+    @Test
     void eachNewDisagreementIsLogged() {
         SimulatedClient first = broker.connectAs("");
         SimulatedClient second = broker.connectAs("");
