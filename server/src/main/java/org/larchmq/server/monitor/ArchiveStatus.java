@@ -84,8 +84,7 @@ public record ArchiveStatus(
                     sequences);
         } catch (IOException | RuntimeException e) {
             Instant modified = Instant.ofEpochMilli(file.toFile().lastModified());
-            return new ArchiveStatus(
-                    file, "an unknown directory", modified, UNREADABLE, false, Map.of());
+            return new ArchiveStatus(file, "an unknown directory", modified, UNREADABLE, false, Map.of());
         }
     }
 

@@ -20,7 +20,8 @@ public final class UserBlocks {
 
     static Outcome block(Call call, String name) {
         String entry = Bindings.normalizeBlocked(name);
-        if (entry.startsWith("ca:")) return AccessOperations.change(call, "Blocked " + entry, rules -> rules.block(entry));
+        if (entry.startsWith("ca:"))
+            return AccessOperations.change(call, "Blocked " + entry, rules -> rules.block(entry));
         Optional<String> meant =
                 CertificateLogins.userOf(call.services().node().settings().authenticator(), name);
         String summary = summary(name, meant);

@@ -65,7 +65,8 @@ public final class RulesYaml {
     private static BlockList blocked(Object node) {
         if (isNull(node)) return BlockList.EMPTY;
         if (node instanceof List<?> names && names.stream().allMatch(String.class::isInstance))
-            return BlockList.of(list(names).stream().map(Bindings::normalizeBlocked).toList());
+            return BlockList.of(
+                    list(names).stream().map(Bindings::normalizeBlocked).toList());
         throw new IllegalArgumentException("blocked must be a list of names, such as [pump7, pump8]");
     }
 
