@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.scram.ScramVerifier;
@@ -63,7 +64,10 @@ final class RulesInFile implements RuleEditor {
 
     @Override
     public String block(String name) {
-        change("user.block", name, "", rules -> rules.block(Bindings.normalizeBlocked(name)));
+        String entry = Bindings.normalizeBlocked(name);
+        change("user.block", name, "", rules -> rules.block(entry));
+        if (Bindings.sourceOf(entry) == Identity.Source.CA)
+            return UserBlocks.summaryForCa(entry, new CertificateLogins(settings).whyIneffective(entry));
         return UserBlocks.summary(
                 name, Optional.ofNullable(settings.userFromSubject()).flatMap(pattern -> pattern.userOfText(name)));
     }

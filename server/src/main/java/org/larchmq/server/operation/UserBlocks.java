@@ -3,6 +3,7 @@ package org.larchmq.server.operation;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Identity;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.security.Bindings;
@@ -20,8 +21,11 @@ public final class UserBlocks {
 
     static Outcome block(Call call, String name) {
         String entry = Bindings.normalizeBlocked(name);
-        if (entry.startsWith("ca:"))
-            return AccessOperations.change(call, "Blocked " + entry, rules -> rules.block(entry));
+        if (Bindings.sourceOf(entry) == Identity.Source.CA) {
+            Optional<String> problem = CertificateLogins.whyIneffective(
+                    call.services().node().settings().authenticator(), entry);
+            return AccessOperations.change(call, summaryForCa(entry, problem), rules -> rules.block(entry));
+        }
         Optional<String> meant =
                 CertificateLogins.userOf(call.services().node().settings().authenticator(), name);
         String summary = summary(name, meant);
@@ -38,6 +42,11 @@ public final class UserBlocks {
                 + meant.map(user -> ". Warning: this does not keep out the certificate with that subject; block '"
                                 + user + "'")
                         .orElse("");
+    }
+
+    /** Describes the block of a CA, with the reason why no certificate can match it, if there is one. */
+    public static String summaryForCa(String entry, Optional<String> problem) {
+        return "Blocked " + entry + problem.map(". Warning: "::concat).orElse("");
     }
 
     private static boolean mayBeConnected(Call call, String name) {

@@ -2,6 +2,7 @@ package org.larchmq.server.security;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.BlockList;
 import org.larchmq.broker.access.Identity;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.settings.Authenticator;
@@ -30,7 +32,7 @@ public final class CertificateLogins {
 
     private final @Nullable SubjectPattern pattern;
     private final @Nullable CurrentTls trust;
-    private final Set<Set<String>> loggedIssuers = ConcurrentHashMap.newKeySet();
+    private final Map<Set<String>, BlockList> blockedWhenLogged = new ConcurrentHashMap<>();
     private volatile TrustedAuthorities authorities = TrustedAuthorities.NONE;
     private List<X509Certificate> loaded = List.of(); // guarded by this
 
@@ -71,14 +73,14 @@ public final class CertificateLogins {
                     local.isPresent() || rules.hasBindings(Identity.Source.CA) ? authorities.above(chain) : Set.of();
             Optional<Identity> external = external(name, issuers, rules);
             if (external.isPresent() || local.isEmpty()) return external;
-            logReplacedPassword(name, issuers);
+            logReplacedPassword(name, issuers, rules.blocked());
             return Optional.of(Identity.local(name));
         });
     }
 
-    /** An edit of the users file, or a restore, can remove a binding without blocking its CA. */
-    private void logReplacedPassword(String user, Set<String> issuers) {
-        if (issuers.isEmpty() || !loggedIssuers.add(issuers)) return;
+    /** An edit of the users file, or a restore, can remove a binding without blocking its CA. A block that misses it logs again. */
+    private void logReplacedPassword(String user, Set<String> issuers, BlockList blocked) {
+        if (issuers.isEmpty() || blocked.equals(blockedWhenLogged.put(issuers, blocked))) return;
         LOG.warn(
                 "LMQ422 A certificate of {} can log in as the local user '{}' without that user's password, because no"
                         + " role is bound to its CA. Remedy: if that is not intended, block the CA with `larchmq user block ca:SUBJECT`,"

@@ -150,12 +150,15 @@ class CertificateLoginsTest {
                 for (TestCertificate issuer : List.of(DEVICES, OFFICE))
                     logins.identityOf(issuer.issue(user).chain(), RULES);
             }
+            assertThat(log.list).singleElement().asString().contains("LMQ422", "ca:cn=office", "'root'");
+
+            logins.identityOf(OFFICE.issue("root").chain(), RULES.block("ca:cn=ofice"));
         } finally {
             logger.detachAppender(log);
             logger.setLevel(null);
         }
 
-        assertThat(log.list).singleElement().asString().contains("LMQ422", "ca:cn=office", "'root'");
+        assertThat(log.list).as("after a block that misses the CA").hasSize(2);
     }
 
     @Test

@@ -347,6 +347,15 @@ class FleetTest {
     }
 
     @Test
+    void aBlockThatMatchesNoCaNamesThoseThatWould() {
+        for (String missed : List.of("ca:CN=Ofice", "ca:Office")) {
+            assertThat(run("user", "block", missed))
+                    .contains("no effect", "'ca:cn=office,emailaddress=it@example.com'");
+            run("user", "unblock", missed);
+        }
+    }
+
+    @Test
     void aRestoredBackupHasTheBindingAndTheBlocks() throws Exception {
         run("user", "block", "007");
         Path backup = directory.resolve("backup");
