@@ -66,9 +66,12 @@ public class LarchTemplate {
     private static final String UNTRACKED =
             "LarchTemplate cannot tell whether the innermost transaction is that of the primary DataSource, because several"
                     + " are open. Declare their transaction managers as beans.";
+    private static final String MAY_HAVE_ENDED =
+            "LarchTemplate cannot tell whether the current transaction is still open, because it was entered from a callback"
+                    + " after a commit or rollback. Declare each transaction manager as a bean.";
 
     /**
-     * For a transaction without a scope that a callback has entered. If it has joined the ended one, Spring calls
+     * For a transaction without a scope that an afterCompletion callback has entered. If it has joined the ended one, Spring calls
      * afterCommit but then reports an unknown outcome, and never commits the outbox row that a check-back would look for.
      */
     private static final TransactionSynchronization DECIDE_AFTER_COMMIT = new TransactionSynchronization() {
@@ -84,7 +87,7 @@ public class LarchTemplate {
     private final ObservationRegistry observations;
     private final TopicSubscriptions subscriptions;
     private volatile boolean hasWarnedOfLocalTransaction;
-    private volatile boolean hasWarnedOfUntrackedManager;
+    private volatile boolean hasWarnedOfNesting;
 
     LarchTemplate(
             JmsTemplate jms,
@@ -160,10 +163,14 @@ public class LarchTemplate {
             Assert.state(position != Position.ENCLOSING, ENCLOSED);
             Assert.state(position != Position.UNKNOWN, UNTRACKED);
             if (position == Position.INNERMOST && isWritable && outbox.isTransactionOpen()) {
-                // the usual nesting must keep working, and looks like the reverse
-                if (scope == null && hasUntrackedSession()) warnOfUntrackedManager();
-                if (scope == null && isInUntrackedCallback()) {
-                    warnOfUntrackedManager();
+                if (scope == null && hasUntrackedSession()) {
+                    Assert.state(TransactionCallback.depth() == 0, MAY_HAVE_ENDED);
+                    warnOfUntrackedDatabase(); // the usual nesting must keep working, and looks like the reverse
+                }
+                if (scope == null
+                        && !TransactionScope.isCompleting()
+                        && TransactionCallback.afterCompletion() != null) {
+                    warnOfUntrackedDatabase();
                     TransactionSynchronizationManager.registerSynchronization(DECIDE_AFTER_COMMIT);
                 }
                 return sendWithOutbox(outbox, scope, messages);
@@ -189,28 +196,25 @@ public class LarchTemplate {
         return TransactionScope.isUntrackedSession(threadResource());
     }
 
-    /** Whether the thread may be in a callback after a transaction whose manager is not a bean. */
-    private static boolean isInUntrackedCallback() {
-        return TransactionCallback.depth() > (TransactionScope.isCompleting() ? 1 : 0);
+    /** Whether a manager that is not a bean has a session whose transaction is known to be open. */
+    private boolean hasOpenUntrackedSession() {
+        return TransactionScope.observedSession(threadResource()) != null;
     }
 
-    /** Whether the thread's session may belong to the transaction of such a callback. A session from the cache knows. */
     private boolean maySessionHaveEnded() {
-        return hasUntrackedSession()
-                && TransactionScope.observedSession(threadResource()) == null
-                && isInUntrackedCallback();
+        return hasUntrackedSession() && !hasOpenUntrackedSession();
     }
 
     private @Nullable Object threadResource() {
         return TransactionSynchronizationManager.getResource(connectionFactory());
     }
 
-    private void warnOfUntrackedManager() {
-        if (hasWarnedOfUntrackedManager) return;
-        hasWarnedOfUntrackedManager = true;
-        LOG.warn("LMQ667 LarchTemplate cannot tell which transaction is the innermost open one, because a transaction"
-                + " manager is not a bean. It sends with the database transaction, or else at once, so a rollback may"
-                + " not undo the send. Remedy: declare each transaction manager as a bean");
+    private void warnOfUntrackedDatabase() {
+        if (hasWarnedOfNesting) return;
+        hasWarnedOfNesting = true;
+        LOG.warn(
+                "LMQ667 LarchTemplate sends with the database transaction, but cannot tell whether that is the innermost"
+                        + " open one, because its manager is not a bean. Remedy: declare each transaction manager as a bean");
     }
 
     /** Only the session knows whether an XA transaction encloses a local one, because Spring may not have begun it. */
@@ -253,25 +257,44 @@ public class LarchTemplate {
             // a transactional method that a callback has called leaves the thread marked as without a transaction
             Assert.state(position == Position.NONE || position == Position.ENDED, UNSYNCHRONIZED);
         }
-        return mustAvoidThreadSession() ? sendAtOnce(messages) : sendWithTemplate(messages);
+        if (mustAvoidThreadSession()) return sendAtOnce(messages);
+        if (isCompleting && hasSessionOfManager() && !TransactionScope.isCompleting()) {
+            TransactionCallback callback = TransactionCallback.afterCompletion();
+            if (callback != null) return sendAfterUntracked(callback, messages);
+        }
+        return sendWithTemplate(messages);
     }
 
-    /** Sends from {@code afterCommit} of a transaction whose manager is not a bean. */
+    /**
+     * Sends from a callback after a transaction whose manager is not a bean. The session of a JmsTransactionManager may be that
+     * transaction's, which Spring never commits again, so it is joined only if it is known to be open.
+     */
     private List<String> sendAfterUntracked(TransactionCallback callback, List<OutboundMessage> messages) {
-        boolean mayBeInNewTransaction =
-                callback.hasEnteredTransaction() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-        if (outbox != null && outbox.position() == Position.INNERMOST) {
-            if (mayBeInNewTransaction && outbox.isTransactionOpen()) {
-                warnOfUntrackedManager();
-                return sendWithOutbox(outbox, null, messages); // delivers in the committed transaction too
-            }
-            // the transaction's own messages come first
-            if (!callback.hasEnteredTransaction()) SpringTransactions.decideCommitted();
-        }
+        boolean isAfterCommit = TransactionSynchronizationManager.isSynchronizationActive();
+        JdbcOutbox database =
+                isAfterCommit && outbox != null && outbox.position() == Position.INNERMOST ? outbox : null;
         JmsResourceHolder transaction = jmsTransaction();
-        if (transaction != null && transaction.isFrozen()) return sendWithTemplate(messages);
-        if (mayBeInNewTransaction && !hasJoinedEndedTransaction()) warnOfUntrackedManager();
-        return sendAtOnce(messages);
+        boolean joins =
+                transaction != null && transaction.isFrozen() && (!hasSessionOfManager() || hasOpenUntrackedSession());
+        if (callback.hasEnteredTransaction()) {
+            // That transaction is new, or the committed one. The outbox and a listener's session deliver in both cases.
+            Assert.state(!maySessionHaveEnded(), MAY_HAVE_ENDED);
+            boolean isReadOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+            if (database != null && !isReadOnly && database.isTransactionOpen()) {
+                warnOfUntrackedDatabase();
+                return sendWithOutbox(database, null, messages);
+            }
+            Assert.state(database != null || isReadOnly || joins || hasJoinedEndedTransaction(), MAY_HAVE_ENDED);
+        } else if (database != null) {
+            SpringTransactions.decideCommitted(); // the transaction's own messages come first
+        }
+        return joins ? sendWithTemplate(messages) : sendAtOnce(messages);
+    }
+
+    /** Spring marks the session of a JmsTransactionManager as synchronized, but not the one that a listener container exposes. */
+    private boolean hasSessionOfManager() {
+        JmsResourceHolder transaction = jmsTransaction();
+        return transaction != null && transaction.isSynchronizedWithTransaction();
     }
 
     private boolean mustAvoidThreadSession() {
@@ -296,15 +319,10 @@ public class LarchTemplate {
         return Objects.requireNonNull(jms.getConnectionFactory());
     }
 
-    /**
-     * Joins the thread's session, unless its transaction may have ended. Spring would never commit that session again, and only logs
-     * an exception from most callbacks, so sending at once is the only way not to lose the message.
-     */
+    /** Any callback may be that of the session's own transaction, except that of a bean whose transaction has just ended. */
     private List<String> sendWithTemplate(List<OutboundMessage> messages) {
-        if (maySessionHaveEnded()) {
-            warnOfUntrackedManager();
-            return sendAtOnce(messages);
-        }
+        if (maySessionHaveEnded())
+            Assert.state(TransactionCallback.depth() <= (TransactionScope.isCompleting() ? 1 : 0), MAY_HAVE_ENDED);
         return Objects.requireNonNull(
                 jms.execute((Session session) -> publish(session, messages, this::sendInSession)));
     }

@@ -12,7 +12,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
- * An {@code afterCommit} callback that the calling thread runs. It is read from the call stack, because
+ * An {@code afterCommit} or {@code afterCompletion} callback that the calling thread runs. It is read from the call stack, because
  * Spring reports the transaction as active until its callbacks have returned. For transactions without a {@link TransactionScope}.
  *
  * @param type the class that declares the callback method
@@ -24,12 +24,17 @@ record TransactionCallback(Class<?> type, boolean hasEnteredTransaction) {
 
     /** Returns the innermost {@code afterCommit} callback; null if there is none, or it has certainly begun a new transaction. */
     static @Nullable TransactionCallback afterCommit() {
-        TransactionCallback callback = STACK.walk(TransactionCallback::find);
+        TransactionCallback callback = STACK.walk(frames -> find(frames, "invokeAfterCommit"));
         if (callback == null) return null;
         // a new transaction has synchronizations of its own
         boolean isRegistered =
                 TransactionSynchronizationManager.getSynchronizations().stream().anyMatch(callback.type::isInstance);
         return isRegistered ? callback : null;
+    }
+
+    /** Returns the innermost {@code afterCompletion} callback; null if there is none. */
+    static @Nullable TransactionCallback afterCompletion() {
+        return STACK.walk(frames -> find(frames, "invokeAfterCompletion"));
     }
 
     /** Returns the number of transactions whose {@code afterCommit} or {@code afterCompletion} callbacks the thread is in. */
@@ -40,14 +45,14 @@ record TransactionCallback(Class<?> type, boolean hasEnteredTransaction) {
                         .count());
     }
 
-    private static @Nullable TransactionCallback find(Stream<StackFrame> stack) {
+    private static @Nullable TransactionCallback find(Stream<StackFrame> stack, String invoker) {
         Class<?> callee = TransactionCallback.class;
         boolean hasEnteredTransaction = false;
         for (Iterator<StackFrame> frames = stack.iterator(); frames.hasNext(); ) {
             StackFrame frame = frames.next();
             Class<?> type = frame.getDeclaringClass();
             if (type == TransactionSynchronizationUtils.class
-                    && frame.getMethodName().equals("invokeAfterCommit"))
+                    && frame.getMethodName().equals(invoker))
                 return new TransactionCallback(callee, hasEnteredTransaction);
             hasEnteredTransaction |= demarcatesTransactions(type);
             callee = type;

@@ -604,53 +604,15 @@ class TransactionalSendTest {
         "spring.jms.cache.enabled=false, false",
         "larchmq.pool.enabled=true, false"
     })
-    @ExtendWith(OutputCaptureExtension.class)
-    void sendLeavesAtOnceIfAJmsTransactionMayHaveEnded(String reuse, boolean isLazy, CapturedOutput output) {
+    void sendIsRefusedIfAJmsTransactionMayHaveEnded(String reuse, boolean isLazy) {
         runner.withPropertyValues(reuse).run(context -> {
             var manager = new JmsTransactionManager(context.getBean(ConnectionFactory.class));
             manager.setTransactionSynchronization(JmsTransactionManager.SYNCHRONIZATION_ALWAYS);
             manager.setLazyResourceRetrieval(isLazy);
             var jms = new TransactionTemplate(manager);
-            var next = new TransactionTemplate(manager);
-            next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-            LarchTemplate larch = context.getBean(LarchTemplate.class);
-            Runnable callback = () -> {
-                larch.send("q", "direct");
-                next.executeWithoutResult(inner -> larch.send("q", "new"));
-                jms.executeWithoutResult(same -> larch.send("q", "joined"));
-            };
 
-            jms.executeWithoutResult(status -> afterCommit(callback));
-            jms.executeWithoutResult(status -> afterCompletion(callback));
-
-            assertThat(Queues.of(context).bodies("q"))
-                    .containsExactly("direct", "new", "joined", "direct", "new", "joined");
-            assertThat(output.getAll()).containsOnlyOnce("LMQ667");
-        });
-    }
-
-    @Test
-    void databaseTransactionInACallbackSendsInsideAJmsTransactionIfNeitherManagerIsABean() {
-        runner.run(context -> {
-            LarchTemplate larch = context.getBean(LarchTemplate.class);
-            var jms = new TransactionTemplate(new JmsTransactionManager(context.getBean(ConnectionFactory.class)));
-            var next = new TransactionTemplate(transaction.getTransactionManager());
-            next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-            Runnable callback = () -> {
-                next.executeWithoutResult(inner -> {
-                    larch.send("q", "rolled back");
-                    inner.setRollbackOnly();
-                });
-                next.executeWithoutResult(inner -> larch.send("q", "new"));
-                transaction.executeWithoutResult(same -> larch.send("q", "joined"));
-            };
-
-            jms.executeWithoutResult(outer -> {
-                transaction.executeWithoutResult(status -> afterCommit(callback));
-                transaction.executeWithoutResult(status -> afterCompletion(callback));
-            });
-
-            assertThat(Queues.of(context).bodies("q")).containsExactly("new", "joined", "new", "joined");
+            jms.executeWithoutResult(status -> afterCommit(
+                    () -> jms.executeWithoutResult(same -> assertRefused(context.getBean(LarchTemplate.class)))));
         });
     }
 
@@ -669,21 +631,6 @@ class TransactionalSendTest {
             }
 
             assertThat(Queues.of(context).bodies("q")).containsExactly("committed", "rolled back");
-        });
-    }
-
-    /** The JMS transaction suspends the synchronizations, so the database transaction inside it looks new. */
-    @Test
-    void sendArrivesIfAnEndedTransactionIsJoinedThroughAJmsTransaction() {
-        database.pool.setAutoCommit(false);
-        runner.run(context -> {
-            LarchTemplate larch = context.getBean(LarchTemplate.class);
-            var jms = new TransactionTemplate(new JmsTransactionManager(context.getBean(ConnectionFactory.class)));
-
-            transaction.executeWithoutResult(status -> afterCommit(() -> jms.executeWithoutResult(
-                    inner -> transaction.executeWithoutResult(same -> larch.send("q", "joined")))));
-
-            assertThat(Queues.of(context).bodies("q")).containsExactly("joined");
         });
     }
 
