@@ -71,7 +71,7 @@ public class LarchTemplate {
                     + " after a commit or rollback. Declare each transaction manager as a bean.";
 
     /**
-     * For a transaction without a scope that an afterCompletion callback has entered. If it has joined the ended one, Spring calls
+     * For a transaction without a scope that a callback has entered. If it has joined the ended one, Spring calls
      * afterCommit but then reports an unknown outcome, and never commits the outbox row that a check-back would look for.
      */
     private static final TransactionSynchronization DECIDE_AFTER_COMMIT = new TransactionSynchronization() {
@@ -167,9 +167,7 @@ public class LarchTemplate {
                     Assert.state(TransactionCallback.depth() == 0, MAY_HAVE_ENDED);
                     warnOfUntrackedDatabase(); // the usual nesting must keep working, and looks like the reverse
                 }
-                if (scope == null
-                        && !TransactionScope.isCompleting()
-                        && TransactionCallback.afterCompletion() != null) {
+                if (scope == null && untrackedCallbacks() > 0) {
                     warnOfUntrackedDatabase();
                     TransactionSynchronizationManager.registerSynchronization(DECIDE_AFTER_COMMIT);
                 }
@@ -199,6 +197,11 @@ public class LarchTemplate {
     /** Whether a manager that is not a bean has a session whose transaction is known to be open. */
     private boolean hasOpenUntrackedSession() {
         return TransactionScope.observedSession(threadResource()) != null;
+    }
+
+    /** Counts the callbacks that the thread is in, except that of a bean whose transaction has just ended. */
+    private static long untrackedCallbacks() {
+        return TransactionCallback.depth() - (TransactionScope.isCompleting() ? 1 : 0);
     }
 
     private boolean maySessionHaveEnded() {
@@ -321,8 +324,7 @@ public class LarchTemplate {
 
     /** Any callback may be that of the session's own transaction, except that of a bean whose transaction has just ended. */
     private List<String> sendWithTemplate(List<OutboundMessage> messages) {
-        if (maySessionHaveEnded())
-            Assert.state(TransactionCallback.depth() <= (TransactionScope.isCompleting() ? 1 : 0), MAY_HAVE_ENDED);
+        if (maySessionHaveEnded()) Assert.state(untrackedCallbacks() <= 0, MAY_HAVE_ENDED);
         return Objects.requireNonNull(
                 jms.execute((Session session) -> publish(session, messages, this::sendInSession)));
     }

@@ -634,6 +634,29 @@ class TransactionalSendTest {
         });
     }
 
+    /** The JMS transaction suspends the synchronizations, so the database transaction inside it looks new. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "bean", "lazy", "bean lazy"})
+    void sendIsRefusedOrArrivesIfAnEndedTransactionIsJoinedThroughAJmsTransaction(String kind) {
+        database.pool.setAutoCommit(false);
+        runner.run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var manager = new JmsTransactionManager(context.getBean(ConnectionFactory.class));
+            manager.setLazyResourceRetrieval(kind.contains("lazy"));
+            if (kind.contains("bean")) context.getAutowireCapableBeanFactory().initializeBean(manager, "jms");
+            var jms = new TransactionTemplate(manager);
+            List<String> accepted = new ArrayList<>();
+            Runnable send = () -> {
+                if (catchIllegalStateException(() -> larch.send("q", "joined")) == null) accepted.add("joined");
+            };
+
+            transaction.executeWithoutResult(status -> afterCommit(
+                    () -> jms.executeWithoutResult(inner -> transaction.executeWithoutResult(same -> send.run()))));
+
+            assertThat(Queues.of(context).bodies("q")).isEqualTo(accepted);
+        });
+    }
+
     private static void afterCompletion(Runnable callback) {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
