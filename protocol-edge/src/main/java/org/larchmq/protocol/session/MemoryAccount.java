@@ -38,6 +38,12 @@ public final class MemoryAccount {
     /** @throws ProtocolException LIMIT_REACHED if {@link #tryReserve} fails */
     public void reserve(long bytes) {
         if (tryReserve(bytes)) return;
+        if (!hasPermissions.getAsBoolean())
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED,
+                    "the " + limitBytes() / 2
+                            + " bytes for buffering the messages of users without permissions are in use;"
+                            + " try again later, or grant the user a permission");
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
                 "the broker's " + limitBytes()
