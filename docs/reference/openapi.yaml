@@ -948,6 +948,16 @@ paths:
           description: Only this queue, or topic://NAME.
           type: string
           maxLength: 8192
+      - name: sort
+        in: query
+        required: false
+        schema:
+          description: Sort order.
+          type: string
+          enum:
+          - size
+          - name
+          default: size
       - name: after
         in: query
         required: false

@@ -67,6 +67,12 @@ public final class Listings {
         TOPIC
     }
 
+    /** What retentions are sorted by. Only by name do the pages of a busy broker have each of them once. */
+    public enum RetentionOrder {
+        SIZE,
+        NAME
+    }
+
     /** Chooses destinations. */
     public interface Filter {
         boolean accepts(boolean isTopic, String name);
@@ -152,11 +158,13 @@ public final class Listings {
     }
 
     /** Lists the destinations with retention, the largest first. */
-    public CompletableFuture<Page<Views.RetentionView>> retentions(Filter filter, String after, int limit) {
+    public CompletableFuture<Page<Views.RetentionView>> retentions(
+            Filter filter, RetentionOrder order, String after, int limit) {
         Ranking<Retention> ranking = new Ranking<>(after, limit);
         return slices.each(state.retentions().iterator(), each -> {
                     Destination of = each.destination();
-                    if (filter.accepts(of.isTopic(), of.name())) ranking.offer(each.bytes(), of.name(), of.id(), each);
+                    long figure = order == RetentionOrder.SIZE ? each.bytes() : 0;
+                    if (filter.accepts(of.isTopic(), of.name())) ranking.offer(figure, of.name(), of.id(), each);
                 })
                 .thenCompose(done -> describe(ranking, Listings::view));
     }

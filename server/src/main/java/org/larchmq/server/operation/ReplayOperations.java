@@ -47,6 +47,14 @@ final class ReplayOperations {
                     "destination", "Only this queue, or topic://NAME.")
             .optional();
 
+    private static final Parameter<Listings.RetentionOrder> SORT = Parameter.choice(
+                    "sort", "Sort order.", Listings.RetentionOrder.class)
+            .or(Listings.RetentionOrder.SIZE);
+    private static final RowOrder ORDER = RowOrder.chosenBy(SORT, sort -> switch (sort) {
+        case SIZE -> RowOrder.highestFirst("sizeBytes");
+        case NAME -> RowOrder.BY_DESTINATION;
+    });
+
     private static final RecordMerge RETENTION = RecordMerge.of(Views.RetentionView.class)
             .first("destination")
             .sum("messages", "sizeBytes")
@@ -61,9 +69,8 @@ final class ReplayOperations {
                 reading(
                                 "destination retention",
                                 "List the destinations that have retention: how much each retains, and how far back.")
-                        .shards(ShardPlan.totals(
-                                RowOrder.highestFirst("sizeBytes"), ReplayOperations::retentionKey, RETENTION))
-                        .with(ONLY)
+                        .shards(ShardPlan.totals(ORDER, ReplayOperations::retentionKey, RETENTION))
+                        .with(ONLY, SORT)
                         .paged()
                         .lists(Views.RetentionView.class, ReplayOperations::retentions),
                 destroying("seek", "Deliver retained messages again to a queue or durable subscription.")
@@ -106,8 +113,8 @@ final class ReplayOperations {
     private static Page<Views.RetentionView> retentions(Call call) {
         Optional<Address> only = call.get(ONLY);
         Listings.Filter filter = (isTopic, name) -> only.isEmpty() || only.get().equals(new Address(isTopic, name));
-        return call.list(
-                listings -> listings.retentions(ShardedTotals.restrict(call, filter), call.after(), call.limit()));
+        return call.list(listings ->
+                listings.retentions(ShardedTotals.restrict(call, filter), call.get(SORT), call.after(), call.limit()));
     }
 
     /** Whether the summary of a seek's dry run says so. The names in it can contain any text, and are left out. */

@@ -66,13 +66,13 @@ final class ExistingData {
         if (holders != null) return holders;
         Set<Address> found = new LinkedHashSet<>();
         for (String list : List.of("destination retention", "destination list")) {
-            for (Map<String, Object> row : new PageCursor(client, list, Map.of()).remaining()) {
+            for (Map<String, Object> row : PageCursor.sortedBy("name", client, list, Map.of())) {
                 if (List.of("messages", "unsettled", "delayed").stream()
                         .anyMatch(count -> ImportPass.number(row, count) > 0))
                     found.add(Address.parse(String.valueOf(row.get("destination"))));
             }
         }
-        for (Map<String, Object> row : new PageCursor(client, "subscription list", Map.of()).remaining()) {
+        for (Map<String, Object> row : PageCursor.sortedBy("topic", client, "subscription list", Map.of())) {
             if (MqttTransfer.isSubscription(row.get("name")))
                 subscribedByMqtt.add(Address.parse(String.valueOf(row.get("destination"))));
         }

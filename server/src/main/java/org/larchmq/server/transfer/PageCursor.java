@@ -73,20 +73,22 @@ public final class PageCursor {
     static List<Map<String, Object>> durableSubscriptions(AdminClient client, Address address) throws IOException {
         if (!address.isTopic()) return List.of();
         Map<String, Map<String, Object>> sorted = new TreeMap<>();
-        for (var row : subscriptions(client, address)) {
+        for (var row : sortedBy("topic", client, "subscription list", Map.of("destination", address))) {
             if (Boolean.TRUE.equals(row.get("durable"))) sorted.put(row.get("name") + "\n" + row.get("client"), row);
         }
         return List.copyOf(sorted.values());
     }
 
-    /** In the default order, a subscription whose lag grows between two pages would be on neither. */
-    private static List<Map<String, Object>> subscriptions(AdminClient client, Address topic) throws IOException {
+    /** Reads a list in an order that traffic does not change. In the default one, a row that grows between two pages would be on neither. */
+    static List<Map<String, Object>> sortedBy(String sort, AdminClient client, String list, Map<String, Object> filter)
+            throws IOException {
+        Map<String, Object> sorted = new HashMap<>(filter);
+        sorted.put("sort", sort);
         try {
-            return new PageCursor(client, "subscription list", Map.of("destination", topic, "sort", "topic"))
-                    .remaining();
+            return new PageCursor(client, list, sorted).remaining();
         } catch (AdminException e) {
-            if (e.error() != AdminError.BAD_REQUEST) throw e; // release 0.3 lacks the parameter
-            return new PageCursor(client, "subscription list", Map.of("destination", topic)).remaining();
+            if (e.error() != AdminError.BAD_REQUEST) throw e; // an earlier release lacks the parameter
+            return new PageCursor(client, list, filter).remaining();
         }
     }
 

@@ -29,7 +29,7 @@ record Retentions(Map<Address, Object> since, Set<Address> patterns) {
         Map<Address, Object> since = new HashMap<>();
         Set<Address> patterns = new HashSet<>();
         for (Map<String, Object> only : filters) {
-            for (Map<String, Object> row : new PageCursor(client, "destination retention", only).remaining()) {
+            for (Map<String, Object> row : PageCursor.sortedBy("name", client, "destination retention", only)) {
                 Address address = Address.parse(String.valueOf(row.get("destination")));
                 since.put(address, row.get("since"));
                 // release 0.5 lacks the field, so only the name is known

@@ -65,6 +65,20 @@ class ReplayOperationsTest {
     }
 
     @Test
+    void pagesByNameHaveARetentionThatGrowsBetweenThem() throws IOException {
+        run("destination set queue://archive retention.time 7d");
+        run("destination create orders");
+        Map<String, Object> first = broker.call("destination retention", "sort", "name", "limit", 1);
+        shop.send("orders", 5);
+
+        assertThat(broker.items("destination retention", "sort", "name", "after", first.get("next")))
+                .extracting("destination")
+                .contains("queue://orders")
+                .doesNotContain("queue://archive");
+        assertThat(broker.items("destination retention").getFirst()).containsEntry("destination", "queue://orders");
+    }
+
+    @Test
     void aShardedSeekRecognizesConsumersWhateverTheQueueIsCalled() throws IOException {
         String queue = ReplayOperations.STOP_CONSUMERS;
         broker.call("destination set", "destination", queue, "setting", "retention.time", "value", "1h");
