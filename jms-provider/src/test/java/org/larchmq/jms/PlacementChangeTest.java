@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -36,6 +37,7 @@ import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.broker.administration.Changes;
 import org.larchmq.broker.bulk.MessageChanges;
+import org.larchmq.broker.placement.PlacementAdmin;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.jms.destination.LarchQueue;
 import org.larchmq.jms.destination.LarchTopic;
@@ -46,8 +48,10 @@ import org.larchmq.jms.extension.LarchMessages;
 import org.larchmq.jms.extension.LocalTransactionListener;
 import org.larchmq.jms.extension.Outgoing;
 import org.larchmq.jms.extension.Schedule;
+import org.larchmq.jms.spi.RelayedMessages;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.RelayedDeadLetter;
 import org.larchmq.routing.SlotTable;
 import org.larchmq.wire.ClientSecret;
 import org.larchmq.wire.FrameType;
@@ -146,7 +150,7 @@ class PlacementChangeTest {
     }
 
     @Test
-    void deadLetterReleasesItsGroupAndIsRedrivenOnTheFormerOwner() {
+    void deadLetterReleasesItsGroupAndIsRedrivenOnlyOnItsNewOwner() {
         context.createProducer().send(queue, grouped("poison"));
         JMSConsumer consumer = context.createConsumer(queue);
         Message poison = consumer.receive(SOON);
@@ -159,14 +163,52 @@ class PlacementChangeTest {
         context.createConsumer(new LarchQueue("DLQ"), "1 = 0").close();
         assertThatThrownBy(() -> context.createConsumer(new LarchQueue("moving.unknown")))
                 .isInstanceOf(InvalidDestinationRuntimeException.class);
-        change(
-                "b",
-                changes -> changes.messages(
-                        new MessageChanges.Request(MessageChanges.Change.REDRIVE, "DLQ", MessageFilter.ALL, ""),
-                        "begin",
-                        10));
+        assertThat(redriveOn("b").why()).contains("placement set '" + name + "' --shards c --move");
+        moveTo("c");
+        assertThat(redriveOn("c").changed()).isOne();
         expect(consumer, "poison");
         prune();
+    }
+
+    @Test
+    void deadLetterWithoutAGroupIsRedrivenOnTheFormerOwner() {
+        context.createProducer().send(queue, "poison");
+        JMSConsumer consumer = context.createConsumer(queue);
+        LarchMessages.onReturn(consumer.receive(SOON)).deadLetter("invalid");
+        context.recover();
+        startMove();
+        placements.awaitStable();
+        assertThat(redriveOn("b").changed()).isOne();
+        expect(consumer, "poison");
+        prune();
+    }
+
+    @Test
+    void aMoveTakesBridgedDeadLettersToTheirOrigin() throws Exception {
+        context.createConsumer(new LarchQueue("DLQ"), "1 = 0").close();
+        Message dead = grouped("bridged");
+        RelayedMessages.keepIdentity(dead, dead, "ID:1", 0, new RelayedDeadLetter(false, name, "", ""));
+        context.createProducer().send(new LarchQueue("DLQ"), dead);
+        assertThat(redriveOn("main").why()).contains("--move");
+
+        moveTo("b");
+
+        assertThat(redriveOn("b").changed()).isOne();
+        expect(context.createConsumer(queue), "bridged");
+    }
+
+    /** Repeats the placement of the queue with a move. */
+    private void moveTo(String shard) {
+        String pattern = placements.routesOf("main").route(name).rule().pattern();
+        placements.run(placement -> placement.set(pattern, List.of(shard), null, false, OptionalInt.of(0), false));
+        ShardedCluster.await(
+                "the move has ended",
+                () -> placements.run(PlacementAdmin::moveProgress).isDone());
+    }
+
+    private static MessageChanges.Step redriveOn(String shard) {
+        var request = new MessageChanges.Request(MessageChanges.Change.REDRIVE, "DLQ", MessageFilter.ALL, "");
+        return change(shard, changes -> changes.messages(request, "begin", 10));
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.migration.QueueCopier;
+import org.larchmq.broker.ownership.GroupPlacement;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.SingleShardQueues;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
@@ -398,7 +399,8 @@ public final class Changes {
                             delivery.browsers(),
                             delivery.deadLetters(),
                             rooms.guard().backlogs(),
-                            recorder)
+                            recorder,
+                            new GroupPlacement(ownership, rooms.settings().policy()))
                     .run(request, from, most, removalId);
         });
     }

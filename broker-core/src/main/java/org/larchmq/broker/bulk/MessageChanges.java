@@ -13,6 +13,7 @@ import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Feeds;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.delivery.SubscriptionNames;
+import org.larchmq.broker.ownership.GroupPlacement;
 import org.larchmq.broker.query.SelectedMessages;
 import org.larchmq.broker.redelivery.DeadLetters;
 import org.larchmq.broker.retention.MessageSources;
@@ -53,6 +54,7 @@ public final class MessageChanges {
     private final DeadLetters deadLetters;
     private final Backlogs backlogs;
     private final RemovalRecorder recorder;
+    private final GroupPlacement groups;
 
     public MessageChanges(
             ShardState state,
@@ -62,7 +64,9 @@ public final class MessageChanges {
             Browsers browsers,
             DeadLetters deadLetters,
             Backlogs backlogs,
-            RemovalRecorder recorder) {
+            RemovalRecorder recorder,
+            GroupPlacement groups) {
+        this.groups = groups;
         this.recorder = recorder;
         this.deadLetters = deadLetters;
         this.backlogs = backlogs;
@@ -198,11 +202,16 @@ public final class MessageChanges {
                             .computeIfAbsent(message.priority(), priority -> new ArrayList<>())
                             .add(message);
                 }
+                String redrivenFrom = change == Change.REDRIVE
+                        ? message.subscription().destination().name()
+                        : "";
+                Forwarder.PlacementCheck placement =
+                        (to, name, content) -> groups.require(to, name, content, redrivenFrom);
                 boolean wasThere = switch (change) {
                     case DELETE -> true;
-                    case MOVE -> forwarder.move(message, target);
-                    case COPY -> forwarder.copy(message, target);
-                    case REDRIVE -> forwarder.redrive(message, this::checkRedrive);
+                    case MOVE -> forwarder.move(message, target, placement);
+                    case COPY -> forwarder.copy(message, target, placement);
+                    case REDRIVE -> forwarder.redrive(message, this::checkRedrive, placement);
                     case DEADLETTER -> {
                         deadLetters.moveOnRequest(message);
                         yield true;

@@ -69,6 +69,12 @@ public final class Forwarder {
         void require(Subscription subscription, MessageRef message);
     }
 
+    /** Rejects, with a {@link ProtocolException}, a message that belongs on another shard. */
+    public interface PlacementCheck {
+        /** @param name the name that routes sends to the target */
+        void require(Destination target, String name, MessageRef message);
+    }
+
     /** Marks whether the priority of a message counts in the destination that it enters. */
     public interface PriorityMarker {
         void apply(Destination holder, Trail trail, MessageRef message);
@@ -331,20 +337,22 @@ public final class Forwarder {
     }
 
     /** Puts a message into another queue as it is; false when it is gone. */
-    public boolean move(WaitingMessage message, Destination queue) {
+    public boolean move(WaitingMessage message, Destination queue, PlacementCheck placement) {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         checkRoom();
+        placement.require(queue, queue.name(), stored.message());
         forward(message, stored, new Target(queue, 0), givenUpBy(stored), trailAfterMove(message, stored));
         trace(TraceEvent.Type.MOVED, message, stored, queue, "");
         return true;
     }
 
     /** Puts a copy of a message into another queue, with the same JMSMessageID; false when the message is gone. */
-    public boolean copy(WaitingMessage message, Destination queue) {
+    public boolean copy(WaitingMessage message, Destination queue, PlacementCheck placement) {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         checkRoom();
+        placement.require(queue, queue.name(), stored.message());
         // an entry that names no former place settles nothing
         Detour detour = new Detour(
                 message.subscription().id(), Detour.IN_MEMORY, givenUpBy(stored), trailAfterMove(message, stored));
@@ -381,7 +389,7 @@ public final class Forwarder {
      * @throws ProtocolException INVALID_DESTINATION or SUBSCRIPTION_UNKNOWN when its origin is gone, ILLEGAL_STATE when it was
      *     not given up
      */
-    public boolean redrive(WaitingMessage message, CapacityCheck capacity) {
+    public boolean redrive(WaitingMessage message, CapacityCheck capacity, PlacementCheck placement) {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         checkRoom();
@@ -390,6 +398,7 @@ public final class Forwarder {
         if (givenUpBy == 0 && trail != null && trail.originKind().isTopic() && RelayedDeadLetter.isSourceOf(trail))
             givenUpBy = subscriptionNamedIn(trail).id();
         Target origin = atDeliveryTime(originOf(trail, givenUpBy), stored.message(), trail);
+        placement.require(origin.holder, trail.originName(), stored.message());
         if (origin.onlyFor != 0) capacity.require(state.durableSubscription(origin.onlyFor), stored.message());
         forward(
                 message,
@@ -482,7 +491,7 @@ public final class Forwarder {
                 ErrorCode.INVALID_DESTINATION,
                 "the " + (trail.originKind().isTopic() ? "topic" : "queue") + " '" + trail.originName()
                         + "' that the message came from does not exist here; recreate it, or move the message to a queue."
-                        + " If it is on another shard, export and import the message");
+                        + " If it is on another shard, repeat its 'larchmq placement set' with --move, or export and import the message");
     }
 
     private void forward(WaitingMessage message, StoredPayload stored, Target target, int givenUpBy, Trail trail) {

@@ -95,7 +95,11 @@ final class MoveCoordinator {
         }
         PlacementRule own = next.ruleFor(pattern);
         List<String> sources = drained.isEmpty()
-                ? Stream.concat(own.from().shards().stream(), own.former().shards().stream())
+                ? Stream.of(
+                                own.from().shards(),
+                                own.former().shards(),
+                                changing.isEmpty() ? deadLetterOwners() : List.<String>of())
+                        .flatMap(List::stream)
                         .distinct()
                         .toList()
                 : List.of(drained);
@@ -116,6 +120,22 @@ final class MoveCoordinator {
                         reversed,
                         repeated),
                 written);
+    }
+
+    /** A bridge sends dead letters to their queue's owner, which need not own their origin. */
+    private List<String> deadLetterOwners() {
+        Routes routes = ownership.routes();
+        return routes.localQueues().stream()
+                .flatMap(queue -> routes.route(queue).owners().stream())
+                .distinct()
+                .filter(this::isReachable)
+                .sorted()
+                .toList();
+    }
+
+    private boolean isReachable(String shard) {
+        return shard.equals(ownership.self())
+                || sharding.directory().leader(shard).isPresent();
     }
 
     /** Messages can only be appended, so the newer ones of a change that has switched must first join the older ones. */
@@ -159,8 +179,7 @@ final class MoveCoordinator {
         return rules.stream()
                 .flatMap(rule -> rule.route().takers().stream())
                 .distinct()
-                .filter(shard -> !shard.equals(ownership.self())
-                        && sharding.directory().leader(shard).isEmpty());
+                .filter(shard -> !isReachable(shard));
     }
 
     private List<String> outageRemedies(List<PlacementRule> changing) {

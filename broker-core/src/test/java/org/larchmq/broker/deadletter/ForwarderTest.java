@@ -96,7 +96,7 @@ class ForwarderTest {
         Destination dead = queue("dead");
         broker.fillTheLog(disk, Integer.MAX_VALUE);
         assertThatThrownBy(() -> forwarder().giveUp(message, dead, WHY)).isInstanceOf(StoreException.class);
-        assertRefused(ErrorCode.DISK_FULL, () -> forwarder().move(message, dead), "free space first");
+        assertRefused(ErrorCode.DISK_FULL, () -> move(message, dead), "free space first");
         disk.capacity(1L << 40);
         broker.advance(1000);
         broker.advance(1000);
@@ -106,9 +106,9 @@ class ForwarderTest {
 
     @Test
     void aMovedMessageSaysWhereItWasSentHoweverOftenItIsMoved() {
-        forwarder().move(send(queue("a"), true), queue("b"));
+        move(send(queue("a"), true), queue("b"));
         broker.run();
-        forwarder().move(new WaitingMessage(queue("b").onlySubscription(), 4, 0, false), queue("c"));
+        move(new WaitingMessage(queue("b").onlySubscription(), 4, 0, false), queue("c"));
         broker.run();
         Trail trail = receive("c").get(0).trail();
         assertThat(trail.originName()).isEqualTo("a");
@@ -120,7 +120,7 @@ class ForwarderTest {
     void whatWasNotGivenUpCannotBeBroughtBack() {
         WaitingMessage sent = send(queue("orders"), true);
         assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(sent), "is not a dead letter");
-        forwarder().move(sent, queue("b"));
+        move(sent, queue("b"));
         broker.run();
         WaitingMessage moved = new WaitingMessage(queue("b").onlySubscription(), 4, 0, false);
         assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(moved), "is not a dead letter");
@@ -156,7 +156,7 @@ class ForwarderTest {
         WaitingMessage inMemory = send(orders, false);
         Subscription subscription = orders.onlySubscription();
         broker.shard.state().settleInMemory(subscription, 4, 0);
-        assertThat(forwarder().move(inMemory, queue("b"))).isFalse();
+        assertThat(move(inMemory, queue("b"))).isFalse();
         assertThat(redrive(inMemory)).isFalse();
         forwarder().giveUp(inMemory, queue("b"), WHY);
         broker.run();
@@ -346,6 +346,10 @@ class ForwarderTest {
     }
 
     private boolean redrive(WaitingMessage message) {
-        return forwarder().redrive(message, (subscription, content) -> {});
+        return forwarder().redrive(message, (subscription, content) -> {}, (to, name, content) -> {});
+    }
+
+    private boolean move(WaitingMessage message, Destination queue) {
+        return forwarder().move(message, queue, (to, name, content) -> {});
     }
 }

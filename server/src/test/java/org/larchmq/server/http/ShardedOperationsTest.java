@@ -538,6 +538,44 @@ class ShardedOperationsTest {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE - 1) // it leaves DLQ on a shard where other tests expect none
+    void aRedriveNeverSplitsAGroupAndItsRemedyWorks() throws Exception {
+        run("placement set split.> --shards b");
+        fill("split.orders");
+        run("message deadletter split.orders --selector TRUE --yes");
+        run("placement set split.> --shards b,c --by key");
+
+        assertThat(exits(ExitCodes.PARTLY, "message redrive DLQ --origin queue://split.orders --yes"))
+                .contains("two consumers could hold that group", "placement set 'split.>' --shards b,c --move");
+        assertThat(b.unsettled("split.orders")).isBetween(1L, MESSAGES - 1L);
+
+        run("placement set split.> --shards b,c --move");
+        run("message redrive DLQ --origin queue://split.orders --yes");
+        assertThat(b.unsettled("split.orders")).isEqualTo(MESSAGES);
+        run("destination delete split.orders --yes");
+        run("placement unset split.> --move");
+    }
+
+    @Test
+    void aMoveOrCopyNeverSplitsAGroup() throws Exception {
+        fill("whole");
+        run("destination create keyed.target");
+
+        for (String command : List.of("copy", "move"))
+            assertThat(exits(ExitCodes.PARTLY, "message " + command + " whole keyed.target --yes"))
+                    .contains("two consumers could hold that group", "import --to");
+        long refused = b.unsettled("whole");
+        assertThat(refused).isBetween(1L, MESSAGES - 1L);
+        assertThat(b.unsettled("keyed.target")).isEqualTo(2 * (MESSAGES - refused));
+
+        run("destination set keyed.target ordering none");
+        run("message move whole keyed.target --yes");
+        assertThat(b.unsettled("whole")).isZero();
+        run("destination delete keyed.target --yes");
+        run("destination delete whole --yes");
+    }
+
+    @Test
     void subscriptionsBranchesAndGroupsAreManagedWhereverTheyAre() throws Exception {
         try (Shop shop = new Shop(c.port())) {
             shop.subscribe("keyed.prices", "wide");
