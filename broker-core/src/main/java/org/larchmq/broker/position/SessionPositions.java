@@ -249,8 +249,8 @@ public final class SessionPositions {
         if (!view.hasHad(commit.offset())) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
-                    "offset " + commit.offset() + " is outside " + view + "; commit one from " + view.min() + " to "
-                            + view.max());
+                    "offset " + commit.offset() + " is outside that queue of " + topic + "; commit one from "
+                            + view.min() + " to " + view.max());
         }
         if (view.group() == null || commit.mode() != CommitMode.RESET) join(topic, commit);
         QueueView joined = view(topic, commit, commit.queue());
