@@ -188,8 +188,13 @@ class PlacementChangeTest {
         context.createConsumer(new LarchQueue("DLQ"), "1 = 0").close();
         Message dead = grouped("bridged");
         RelayedMessages.keepIdentity(dead, dead, "ID:1", 0, new RelayedDeadLetter(false, name, "", ""));
-        context.createProducer().send(new LarchQueue("DLQ"), dead);
-        assertThat(redriveOn("main").why()).contains("--move");
+        change("main", changes -> changes.create(false, "ActiveMQ.DLQ"));
+        context.createProducer().send(new LarchQueue("ActiveMQ.DLQ"), dead);
+        assertThat(changeOn("main", MessageChanges.Change.REDRIVE, "ActiveMQ.DLQ", "")
+                        .why())
+                .contains("first move it to a dead-letter queue");
+        changeOn("main", MessageChanges.Change.MOVE, "ActiveMQ.DLQ", "DLQ");
+        assertThat(redriveOn("main").why()).contains("placement set 'moving.>' --shards b --move");
 
         moveTo("b");
 
@@ -207,7 +212,12 @@ class PlacementChangeTest {
     }
 
     private static MessageChanges.Step redriveOn(String shard) {
-        var request = new MessageChanges.Request(MessageChanges.Change.REDRIVE, "DLQ", MessageFilter.ALL, "");
+        return changeOn(shard, MessageChanges.Change.REDRIVE, "DLQ", "");
+    }
+
+    private static MessageChanges.Step changeOn(
+            String shard, MessageChanges.Change change, String queue, String target) {
+        var request = new MessageChanges.Request(change, queue, MessageFilter.ALL, target);
         return change(shard, changes -> changes.messages(request, "begin", 10));
     }
 

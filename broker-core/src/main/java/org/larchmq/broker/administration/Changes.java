@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.larchmq.broker.bulk.MessageChanges;
+import org.larchmq.broker.bulk.TargetPlacement;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.migration.QueueCopier;
-import org.larchmq.broker.ownership.GroupPlacement;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.SingleShardQueues;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
@@ -400,7 +400,7 @@ public final class Changes {
                             delivery.deadLetters(),
                             rooms.guard().backlogs(),
                             recorder,
-                            new GroupPlacement(ownership, rooms.settings().policy()))
+                            new TargetPlacement(ownership, rooms.settings().policy(), request))
                     .run(request, from, most, removalId);
         });
     }

@@ -13,7 +13,6 @@ import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Feeds;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.delivery.SubscriptionNames;
-import org.larchmq.broker.ownership.GroupPlacement;
 import org.larchmq.broker.query.SelectedMessages;
 import org.larchmq.broker.redelivery.DeadLetters;
 import org.larchmq.broker.retention.MessageSources;
@@ -54,7 +53,7 @@ public final class MessageChanges {
     private final DeadLetters deadLetters;
     private final Backlogs backlogs;
     private final RemovalRecorder recorder;
-    private final GroupPlacement groups;
+    private final Forwarder.PlacementCheck placement;
 
     public MessageChanges(
             ShardState state,
@@ -65,8 +64,8 @@ public final class MessageChanges {
             DeadLetters deadLetters,
             Backlogs backlogs,
             RemovalRecorder recorder,
-            GroupPlacement groups) {
-        this.groups = groups;
+            Forwarder.PlacementCheck placement) {
+        this.placement = placement;
         this.recorder = recorder;
         this.deadLetters = deadLetters;
         this.backlogs = backlogs;
@@ -202,11 +201,6 @@ public final class MessageChanges {
                             .computeIfAbsent(message.priority(), priority -> new ArrayList<>())
                             .add(message);
                 }
-                String redrivenFrom = change == Change.REDRIVE
-                        ? message.subscription().destination().name()
-                        : "";
-                Forwarder.PlacementCheck placement =
-                        (to, name, content) -> groups.require(to, name, content, redrivenFrom);
                 boolean wasThere = switch (change) {
                     case DELETE -> true;
                     case MOVE -> forwarder.move(message, target, placement);

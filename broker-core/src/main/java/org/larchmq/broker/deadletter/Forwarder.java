@@ -71,8 +71,11 @@ public final class Forwarder {
 
     /** Rejects, with a {@link ProtocolException}, a message that belongs on another shard. */
     public interface PlacementCheck {
-        /** @param name the name that routes sends to the target */
-        void require(Destination target, String name, MessageRef message);
+        /** Checks a dead letter whose origin does not exist on this shard. */
+        void requireOrigin(Trail trail);
+
+        /** @param name the name that routes sends to the target, which for a wildcard is that of the message's topic */
+        void requireGroup(Destination target, String name, MessageRef message);
     }
 
     /** Marks whether the priority of a message counts in the destination that it enters. */
@@ -341,7 +344,7 @@ public final class Forwarder {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         checkRoom();
-        placement.require(queue, queue.name(), stored.message());
+        placement.requireGroup(queue, queue.name(), stored.message());
         forward(message, stored, new Target(queue, 0), givenUpBy(stored), trailAfterMove(message, stored));
         trace(TraceEvent.Type.MOVED, message, stored, queue, "");
         return true;
@@ -352,7 +355,7 @@ public final class Forwarder {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         checkRoom();
-        placement.require(queue, queue.name(), stored.message());
+        placement.requireGroup(queue, queue.name(), stored.message());
         // an entry that names no former place settles nothing
         Detour detour = new Detour(
                 message.subscription().id(), Detour.IN_MEMORY, givenUpBy(stored), trailAfterMove(message, stored));
@@ -395,10 +398,11 @@ public final class Forwarder {
         checkRoom();
         Trail trail = trailOf(message, stored);
         int givenUpBy = givenUpBy(stored);
+        if (lacksOrigin(trail, givenUpBy)) placement.requireOrigin(trail);
         if (givenUpBy == 0 && trail != null && trail.originKind().isTopic() && RelayedDeadLetter.isSourceOf(trail))
             givenUpBy = subscriptionNamedIn(trail).id();
         Target origin = atDeliveryTime(originOf(trail, givenUpBy), stored.message(), trail);
-        placement.require(origin.holder, trail.originName(), stored.message());
+        placement.requireGroup(origin.holder, trail.originName(), stored.message());
         if (origin.onlyFor != 0) capacity.require(state.durableSubscription(origin.onlyFor), stored.message());
         forward(
                 message,
@@ -411,6 +415,12 @@ public final class Forwarder {
             tracer.record(TraceEvent.Type.REDRIVEN, traced, stored.message(), "from " + address(message.destination()));
         else trace(TraceEvent.Type.REDRIVEN, message, stored, origin.holder, "");
         return true;
+    }
+
+    /** The dead letter of a subscription is found by that subscription, which for a wildcard need not have the topic here. */
+    private boolean lacksOrigin(Trail trail, int givenUpBy) {
+        if (trail == null || !trail.isDeadLetter() || trail.originName().equals(UNKNOWN_ORIGIN)) return false;
+        return (givenUpBy == 0 || !trail.originKind().isTopic()) && origin(trail) == null;
     }
 
     private Subscription subscriptionNamedIn(Trail trail) {
@@ -490,8 +500,7 @@ public final class Forwarder {
         throw new ProtocolException(
                 ErrorCode.INVALID_DESTINATION,
                 "the " + (trail.originKind().isTopic() ? "topic" : "queue") + " '" + trail.originName()
-                        + "' that the message came from does not exist here; recreate it, or move the message to a queue."
-                        + " If it is on another shard, repeat its 'larchmq placement set' with --move, or export and import the message");
+                        + "' that the message came from does not exist here; recreate it, or move the message to a queue");
     }
 
     private void forward(WaitingMessage message, StoredPayload stored, Target target, int givenUpBy, Trail trail) {

@@ -95,10 +95,7 @@ final class MoveCoordinator {
         }
         PlacementRule own = next.ruleFor(pattern);
         List<String> sources = drained.isEmpty()
-                ? Stream.of(
-                                own.from().shards(),
-                                own.former().shards(),
-                                changing.isEmpty() ? deadLetterOwners() : List.<String>of())
+                ? Stream.of(own.from().shards(), own.former().shards(), furtherSources(changing))
                         .flatMap(List::stream)
                         .distinct()
                         .toList()
@@ -122,14 +119,11 @@ final class MoveCoordinator {
                 written);
     }
 
-    /** A bridge sends dead letters to their queue's owner, which need not own their origin. */
-    private List<String> deadLetterOwners() {
-        Routes routes = ownership.routes();
-        return routes.localQueues().stream()
-                .flatMap(queue -> routes.route(queue).owners().stream())
-                .distinct()
+    /** A command that moves no slot only collects messages, and bridged dead letters can be on a shard that never owned their origin. */
+    private List<String> furtherSources(List<PlacementRule> changing) {
+        if (changing.stream().anyMatch(rule -> !rule.route().moves().isEmpty())) return List.of();
+        return ownership.routes().shardNames().stream()
                 .filter(this::isReachable)
-                .sorted()
                 .toList();
     }
 

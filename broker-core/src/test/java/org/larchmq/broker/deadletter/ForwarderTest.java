@@ -27,6 +27,14 @@ import org.larchmq.store.log.CommitLog;
 
 /** A message that goes to another queue is in one of the two at any time, and says where it came from. */
 class ForwarderTest {
+    private static final Forwarder.PlacementCheck ONE_SHARD = new Forwarder.PlacementCheck() {
+        @Override
+        public void requireOrigin(Trail trail) {}
+
+        @Override
+        public void requireGroup(Destination target, String name, MessageRef message) {}
+    };
+
     private static final Failure WHY = new Failure("no stock", "line 7", 3, "shop");
 
     private final SimulatedClock clock = new SimulatedClock();
@@ -140,8 +148,7 @@ class ForwarderTest {
                 () -> redrive(dead),
                 "'orders'",
                 "recreate it",
-                "another shard",
-                "export");
+                "move the message to a queue");
         queue("orders");
         assertThat(redrive(dead)).isTrue();
         broker.run();
@@ -346,10 +353,10 @@ class ForwarderTest {
     }
 
     private boolean redrive(WaitingMessage message) {
-        return forwarder().redrive(message, (subscription, content) -> {}, (to, name, content) -> {});
+        return forwarder().redrive(message, (subscription, content) -> {}, ONE_SHARD);
     }
 
     private boolean move(WaitingMessage message, Destination queue) {
-        return forwarder().move(message, queue, (to, name, content) -> {});
+        return forwarder().move(message, queue, ONE_SHARD);
     }
 }

@@ -130,7 +130,9 @@ final class ShardedChanges {
             throw AdminError.CONFLICT.because(
                     source + " is on shard " + String.join(", ", others) + ", but " + target
                             + " is not, and stored messages stay on their shard",
-                    "choose a target on the same shards, name one shard with --shard, or use 'larchmq export' and 'larchmq import'");
+                    "choose a target on the same shards, "
+                            + (others.size() < sources.size() ? "name one shard with --shard, " : "")
+                            + "or use 'larchmq export' and 'larchmq import'");
         }
         try {
             ShardedSends.createPartitions(shards, target, sources);

@@ -552,8 +552,15 @@ class ShardedOperationsTest {
         run("placement set split.> --shards b,c --move");
         run("message redrive DLQ --origin queue://split.orders --yes");
         assertThat(b.unsettled("split.orders")).isEqualTo(MESSAGES);
-        run("destination delete split.orders --yes");
+
+        run("message deadletter split.orders --selector TRUE --yes");
+        run("placement unset split.>");
+        assertThat(exits(ExitCodes.PARTLY, "message redrive DLQ --origin queue://split.orders --yes"))
+                .contains("placement unset 'split.>' --move");
         run("placement unset split.> --move");
+        run("message redrive DLQ --origin queue://split.orders --yes");
+        assertThat(b.unsettled("split.orders")).isEqualTo(MESSAGES);
+        run("destination delete split.orders --yes");
     }
 
     @Test
