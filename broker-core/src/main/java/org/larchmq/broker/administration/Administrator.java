@@ -84,7 +84,8 @@ public final class Administrator {
             ClusterMetadata metadata,
             MissingSettings missingSettings,
             RecordTransfer mqttRecords,
-            long memoryLimitBytes) {
+            long memoryLimitBytes,
+            long startedNanos) {
         this.rooms = rooms;
         this.shard = rooms.shard();
         this.backupCoverage = new BackupCoverage(shard);
@@ -97,7 +98,8 @@ public final class Administrator {
         this.memoryLimitBytes = memoryLimitBytes;
         Slices slices = new Slices(shard);
         Ages ages = new Ages(shard);
-        this.listings = new Listings(rooms, sessions, delivery.feeds(), delivery.failureStatus(), slices, ages);
+        this.listings =
+                new Listings(rooms, sessions, delivery.feeds(), delivery.failureStatus(), slices, ages, startedNanos);
         this.messages = new MessageListing(
                 shard, delivery.feeds(), delivery.browsers(), rooms.settings().policy());
         this.census = new Census(

@@ -14,10 +14,11 @@ final class DestinationRates {
     private final Slices slices;
     private long sampledNanos;
 
-    DestinationRates(Foundation shard, Slices slices) {
+    /** @param startedNanos when the counters started, which can be long before this object is created */
+    DestinationRates(Foundation shard, Slices slices, long startedNanos) {
         this.shard = shard;
         this.slices = slices;
-        this.sampledNanos = shard.clock().nanoTime();
+        this.sampledNanos = startedNanos;
     }
 
     /** Ends a sampling interval, and ranks the destinations that had traffic in it. */

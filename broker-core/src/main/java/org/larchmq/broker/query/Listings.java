@@ -89,7 +89,13 @@ public final class Listings {
     private final DestinationRates rates;
 
     public Listings(
-            Rooms rooms, Sessions sessions, Feeds feeds, FailureStatus failureStatus, Slices slices, Ages ages) {
+            Rooms rooms,
+            Sessions sessions,
+            Feeds feeds,
+            FailureStatus failureStatus,
+            Slices slices,
+            Ages ages,
+            long startedNanos) {
         this.state = rooms.shard().state();
         this.policy = rooms.settings().policy();
         this.ownership = rooms.topology().ownership();
@@ -98,7 +104,7 @@ public final class Listings {
         this.failureStatus = failureStatus;
         this.slices = slices;
         this.ages = ages;
-        this.rates = new DestinationRates(rooms.shard(), slices);
+        this.rates = new DestinationRates(rooms.shard(), slices, startedNanos);
     }
 
     /** @throws ProtocolException INVALID_DESTINATION */

@@ -337,6 +337,7 @@ public final class Shard {
         this.door = new Door(rooms, sessions, bodies, records, admission.maxMessageBytes());
         long memoryBytes = settings.limits().memoryBudgetBytes();
         sharding.registry().restoreWith(rooms.subscriptions().inventory());
+        long startedNanos = rooms.shard().clock().nanoTime();
         this.administration = () -> new Administrator(
                 rooms,
                 sessions,
@@ -347,7 +348,8 @@ public final class Shard {
                 sharding.metadata(),
                 missingSettings,
                 new RecordTransfer(records, cycle, Runtime.getRuntime().maxMemory()),
-                memoryBytes);
+                memoryBytes,
+                startedNanos);
     }
 
     /** With synchronous flushing, small batches are flushed on the loop itself. */

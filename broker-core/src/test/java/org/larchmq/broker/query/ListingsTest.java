@@ -126,6 +126,23 @@ class ListingsTest {
     }
 
     @Test
+    void theFirstRateCoversTheTimeBeforeAnyAdministration() {
+        SimulatedBroker fresh = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
+        SimulatedClient sender = fresh.connect("shop");
+        int queue = sender.queue("early");
+        for (int i = 1; i <= 10; i++)
+            sender.send(queue, SimulatedClient.message(7, i, new byte[1], true, 4, 0), code -> {});
+        fresh.advance(5_000);
+
+        fresh.administer(shard -> shard.listings().sampleRates(1));
+
+        assertThat(fresh.administer(shard -> shard.listings().destinations(ALL, Listings.Order.NAME, "", 9))
+                        .items())
+                .extracting("inPerSecond")
+                .containsExactly(2.0);
+    }
+
+    @Test
     void aSubscriptionsRateCountsWhatItSettledInTheLastInterval() {
         client.subscribe(1, "a", "busy", SimulatedClient.DURABLE, "", 100, reply -> {});
         client.subscribe(2, "a", "idle", SimulatedClient.DURABLE, "", 0, reply -> {});
