@@ -64,13 +64,13 @@ public final class TargetPlacement implements Forwarder.PlacementCheck {
     /** A placement move takes dead letters to the shard of their origin and group, but only from a dead-letter queue. */
     private String remedy(String name) {
         if (request.change() == MessageChanges.Change.MOVE)
-            return "export the remaining messages, run 'larchmq import --to', and then delete them here";
+            return "stop the source's producers and consumers, run 'larchmq export' and 'larchmq import --to', and then delete the originals";
         if (request.change() == MessageChanges.Change.COPY)
-            return "delete the copies made so far, and use 'larchmq export' and 'larchmq import --to'";
+            return "use 'larchmq export' and 'larchmq import --to', which also repeat the copies made so far";
         Routes routes = ownership.routes();
         if (request.source().isTopic()
                 || !routes.localQueues().contains(request.source().name()))
-            return "first move it to a dead-letter queue such as DLQ with 'larchmq message move', and redrive it from there";
+            return "first move it to a dead-letter queue such as DLQ with 'larchmq message move', and redrive that queue with --origin";
         PlacementRule rule = routes.ruleFor(name);
         if (rule.isChanging())
             return "wait until the change of '" + rule.pattern() + "' has ended, or repeat its command with --move";

@@ -13,6 +13,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Feeds;
 import org.larchmq.broker.delivery.Settling;
+import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.redelivery.ExpiredMessages;
@@ -23,6 +24,7 @@ import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Traffic;
 import org.larchmq.broker.trace.Tracer;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.RelayedDeadLetter;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.EntryTime;
@@ -171,10 +173,13 @@ public final class ForwardedExpiry {
             }
             int at = payload.position();
             if (EntryTime.millis(payload, at) > cutoffMillis) return Verdict.TOO_YOUNG;
+            Detour detour = StoredPayload.detour(payload, at);
+            // a bridged dead letter is exempt until it is redriven, also after a move
+            if (detour != null && RelayedDeadLetter.isSourceOf(detour.trail())) return Verdict.EXEMPT;
             if (StoredPayload.outlivesExpiration(payload, at, queue.id())) return Verdict.EXPIRED;
             int messageAt = StoredPayload.messageAt(payload, at);
             boolean hasExpiration = MessageLayout.expirationMillis(payload, messageAt) != 0;
-            if (hasExpiration || StoredPayload.detour(payload, at) == null) return Verdict.EXEMPT;
+            if (hasExpiration || detour == null) return Verdict.EXEMPT;
             // a delayed message arrives when it is due
             return MessageLayout.deliveryTimeMillis(payload, messageAt) > cutoffMillis
                     ? Verdict.RECENTLY_DUE

@@ -7,7 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.bulk.MessageChanges;
 import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Worker;
 import org.larchmq.broker.state.Destination;
@@ -91,6 +93,39 @@ class DefaultTimeToLiveTest extends RetainedOrders {
         pass(40_000);
         assertThat(deliveriesFrom("orders")).extracting(each -> each.trail()).containsExactly(trail);
         pass(60_000);
+        assertThat(numbersIn("orders")).isEmpty();
+    }
+
+    @Test
+    void aBridgedDeadLetterIsExemptAfterAMoveAndUntilItsRedrive() {
+        orders();
+        var trail = new Trail(
+                DestinationKind.QUEUE,
+                "orders",
+                "",
+                "BRIDGED: it was a dead letter on another broker",
+                "",
+                0,
+                0,
+                "",
+                0);
+        byte[] bytes = message().encode(1, clock.currentTimeMillis());
+        var content = new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length);
+        var imported =
+                new ImportedMessage(false, "bridged", List.of(), false, true, trail, null, false, 0, 0, content, false);
+        broker.administer(admin -> admin.changes().importMessages(List.of(imported), "", false));
+        broker.administer(admin -> admin.changes().create(false, "DLQ"));
+        admin("destination set queue://DLQ\texpiry.timeToLive\t1min");
+        set("expiry.timeToLive", "1min");
+        var move = new MessageChanges.Request(MessageChanges.Change.MOVE, "bridged", MessageFilter.ALL, "DLQ");
+        broker.administer(admin -> admin.changes().messages(move, "begin", 1));
+
+        pass(120_000);
+        assertThat(numbersIn("DLQ")).containsExactly(1);
+
+        admin("change redrive 100\tbegin\tDLQ");
+        assertThat(numbersIn("orders")).containsExactly(1);
+        pass(120_000);
         assertThat(numbersIn("orders")).isEmpty();
     }
 
