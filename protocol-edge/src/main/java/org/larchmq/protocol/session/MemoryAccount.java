@@ -38,16 +38,13 @@ public final class MemoryAccount {
     /** @throws ProtocolException LIMIT_REACHED if {@link #tryReserve} fails */
     public void reserve(long bytes) {
         if (tryReserve(bytes)) return;
-        if (!hasPermissions.getAsBoolean())
-            throw new ProtocolException(
-                    ErrorCode.LIMIT_REACHED,
-                    "the " + limitBytes() / 2
-                            + " bytes for buffering the messages of users without permissions are in use;"
-                            + " try again later, or grant the user a permission");
+        String budget = hasPermissions.getAsBoolean()
+                ? limitBytes() + " bytes for buffering messages"
+                : limitBytes() / 2 + " bytes for buffering messages before a login or without permissions";
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
-                "the broker's " + limitBytes()
-                        + " bytes for buffering messages are in use; try again later, or raise the memory limit or -XX:MaxDirectMemorySize");
+                "the broker's " + budget
+                        + " are in use; try again later, or raise the memory limit or -XX:MaxDirectMemorySize");
     }
 
     public void release(long bytes) {
