@@ -202,9 +202,29 @@ class PlacementChangeTest {
         expect(context.createConsumer(queue), "bridged");
     }
 
+    @Test
+    void theRemedyForAnOriginWithoutARuleConcernsOnlyThatOrigin() throws Exception {
+        change("main", changes -> changes.create(false, "unplaced"));
+        placements.set("DLQ", SlotTable.By.NAME, "c");
+        change("c", changes -> changes.create(false, "DLQ"));
+        Message dead = grouped("bridged");
+        RelayedMessages.keepIdentity(dead, dead, "ID:2", 0, new RelayedDeadLetter(false, "unplaced", "", ""));
+        context.createProducer().send(new LarchQueue("DLQ"), dead);
+        assertThat(redriveOn("c").why()).contains("placement set 'unplaced' --shards main --move");
+
+        move("unplaced", "main");
+
+        assertThat(redriveOn("main").changed()).isOne();
+        expect(context.createConsumer(new LarchQueue("unplaced")), "bridged");
+        placements.set("DLQ", SlotTable.By.NAME, "main");
+    }
+
     /** Repeats the placement of the queue with a move. */
     private void moveTo(String shard) {
-        String pattern = placements.routesOf("main").route(name).rule().pattern();
+        move(placements.routesOf("main").route(name).rule().pattern(), shard);
+    }
+
+    private static void move(String pattern, String shard) {
         placements.run(placement -> placement.set(pattern, List.of(shard), null, false, OptionalInt.of(0), false));
         ShardedCluster.await(
                 "the move has ended",

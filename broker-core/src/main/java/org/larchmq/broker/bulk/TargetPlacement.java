@@ -74,13 +74,16 @@ public final class TargetPlacement implements Forwarder.PlacementCheck {
         PlacementRule rule = routes.ruleFor(name);
         if (rule.isChanging())
             return "wait until the change of '" + rule.pattern() + "' has ended, or repeat its command with --move";
+        // a move under the default rule would also take the leftovers of all other rules
+        boolean isDefault =
+                rule.pattern().equals(RulePatterns.ALL) && rule.to().shards().size() == 1;
         String command = routes.rules().stream()
                 .filter(each -> each.phase() == PlacementRule.Phase.UNSET
                         && RulePatterns.covers(each.pattern(), name)
                         && each.former().shards().contains(ownership.self()))
                 .findFirst()
                 .map(unset -> "unset '" + unset.pattern() + "'")
-                .orElse("set '" + rule.pattern() + "' --shards "
+                .orElse("set '" + (isDefault ? name : rule.pattern()) + "' --shards "
                         + String.join(",", rule.to().shards()));
         return "to move the dead letters there, run: larchmq placement " + command + " --move";
     }
