@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.GroupId;
@@ -73,18 +74,27 @@ public final class TargetPlacement implements Forwarder.PlacementCheck {
             return "first move it to a dead-letter queue such as DLQ with 'larchmq message move', and redrive that queue with --origin";
         PlacementRule rule = routes.ruleFor(name);
         if (rule.isChanging())
-            return "wait until the change of '" + rule.pattern() + "' has ended, or repeat its command with --move";
-        // a move under the default rule would also take the leftovers of all other rules
-        boolean isDefault =
-                rule.pattern().equals(RulePatterns.ALL) && rule.to().shards().size() == 1;
+            return "wait until the change of '" + rule.pattern()
+                    + "' has ended, and repeat the redrive, which may then name a move";
         String command = routes.rules().stream()
                 .filter(each -> each.phase() == PlacementRule.Phase.UNSET
                         && RulePatterns.covers(each.pattern(), name)
                         && each.former().shards().contains(ownership.self()))
                 .findFirst()
-                .map(unset -> "unset '" + unset.pattern() + "'")
-                .orElse("set '" + (isDefault ? name : rule.pattern()) + "' --shards "
+                .map(unset -> "unset " + ShellArguments.quote(unset.pattern()))
+                .orElse("set " + ShellArguments.quote(patternToMove(rule, name)) + " --shards "
                         + String.join(",", rule.to().shards()));
         return "to move the dead letters there, run: larchmq placement " + command + " --move";
+    }
+
+    /** A move under the default rule would also take the leftovers of all other rules, so the name itself is preferred. */
+    static String patternToMove(PlacementRule rule, String name) {
+        if (!rule.pattern().equals(RulePatterns.ALL) || rule.to().shards().size() > 1) return rule.pattern();
+        try {
+            RulePatterns.check(name);
+            return RulePatterns.refuseFilter(name);
+        } catch (IllegalArgumentException notAPattern) {
+            return rule.pattern();
+        }
     }
 }

@@ -500,7 +500,7 @@ public final class Forwarder {
         throw new ProtocolException(
                 ErrorCode.INVALID_DESTINATION,
                 "the " + (trail.originKind().isTopic() ? "topic" : "queue") + " '" + trail.originName()
-                        + "' that the message came from does not exist here; recreate it, or move the message to a queue");
+                        + "' that the message came from does not exist here; create it with 'larchmq destination create', or move the message to a queue");
     }
 
     private void forward(WaitingMessage message, StoredPayload stored, Target target, int givenUpBy, Trail trail) {

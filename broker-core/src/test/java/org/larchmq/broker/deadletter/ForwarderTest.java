@@ -147,7 +147,7 @@ class ForwarderTest {
                 ErrorCode.INVALID_DESTINATION,
                 () -> redrive(dead),
                 "'orders'",
-                "recreate it",
+                "larchmq destination create",
                 "move the message to a queue");
         queue("orders");
         assertThat(redrive(dead)).isTrue();
