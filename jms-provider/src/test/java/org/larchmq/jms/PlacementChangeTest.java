@@ -194,9 +194,9 @@ class PlacementChangeTest {
                         .why())
                 .contains("first move it to a dead-letter queue");
         changeOn("main", MessageChanges.Change.MOVE, "ActiveMQ.DLQ", "DLQ");
-        assertThat(redriveOn("main").why()).contains("placement set 'moving.>' --shards b --move");
+        assertThat(redriveOn("main").why()).contains("placement set '" + name + "' --shards b --move");
 
-        moveTo("b");
+        move(name, "b");
 
         assertThat(redriveOn("b").changed()).isOne();
         expect(context.createConsumer(queue), "bridged");

@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.policy.DestinationPolicy;
-import org.larchmq.broker.settings.ShellArguments;
+import org.larchmq.broker.settings.PlacementCommands;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.GroupId;
@@ -76,25 +76,34 @@ public final class TargetPlacement implements Forwarder.PlacementCheck {
         if (rule.isChanging())
             return "wait until the change of '" + rule.pattern()
                     + "' has ended, and repeat the redrive, which may then name a move";
-        String command = routes.rules().stream()
+        return routes.rules().stream()
                 .filter(each -> each.phase() == PlacementRule.Phase.UNSET
                         && RulePatterns.covers(each.pattern(), name)
                         && each.former().shards().contains(ownership.self()))
                 .findFirst()
-                .map(unset -> "unset " + ShellArguments.quote(unset.pattern()))
-                .orElse("set " + ShellArguments.quote(patternToMove(rule, name)) + " --shards "
-                        + String.join(",", rule.to().shards()));
-        return "to move the dead letters there, run: larchmq placement " + command + " --move";
+                .map(unset -> suggest(PlacementCommands.unsetAndMove(unset.pattern()), unset.pattern(), name))
+                .orElseGet(() -> moveUnder(rule, name));
     }
 
-    /** A move under the default rule would also take the leftovers of all other rules, so the name itself is preferred. */
-    static String patternToMove(PlacementRule rule, String name) {
-        if (!rule.pattern().equals(RulePatterns.ALL) || rule.to().shards().size() > 1) return rule.pattern();
+    /** A move under a wider pattern also takes other destinations, and their settings can block it, so the name itself is preferred. */
+    static String moveUnder(PlacementRule rule, String name) {
+        String pattern = rule.to().shards().size() == 1 && isPattern(name) ? name : rule.pattern();
+        return suggest(PlacementCommands.set(pattern, rule.to().shards(), " --move"), pattern, name);
+    }
+
+    private static String suggest(String command, String pattern, String name) {
+        String others = pattern.equals(name)
+                ? ""
+                : ", along with all else that matches '" + pattern + "' and is on a former owner";
+        return "to move the dead letters there" + others + ", run: " + command;
+    }
+
+    private static boolean isPattern(String name) {
         try {
-            RulePatterns.check(name);
-            return RulePatterns.refuseFilter(name);
+            RulePatterns.check(RulePatterns.refuseFilter(name));
+            return true;
         } catch (IllegalArgumentException notAPattern) {
-            return rule.pattern();
+            return false;
         }
     }
 }

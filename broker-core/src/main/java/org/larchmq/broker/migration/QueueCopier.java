@@ -24,6 +24,7 @@ import org.larchmq.broker.session.Migration.CopyStep;
 import org.larchmq.broker.session.Migration.MigrationView;
 import org.larchmq.broker.session.PositionRequest;
 import org.larchmq.broker.session.PositionRequest.CommitMode;
+import org.larchmq.broker.settings.PlacementCommands;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PositionScan;
 import org.larchmq.broker.state.ShardState;
@@ -104,8 +105,9 @@ public final class QueueCopier {
         Ownership ownership = topology.ownership();
         if (ownership.isSharded()
                 && !ownership.routes().readers(DestinationKind.TOPIC, name).equals(List.of(Routes.MAIN))) {
-            return "only a topic on the shard main alone can keep its offsets; run 'larchmq placement set " + name
-                    + " --shards main', and place it elsewhere after the migration";
+            return "only a topic on the shard main alone can keep its offsets; run \""
+                    + PlacementCommands.set(name, List.of(Routes.MAIN), "")
+                    + "\", and place it elsewhere after the migration";
         }
         Destination topic = state.find(true, name);
         if (topic == null || !records.cursors(name).isEmpty() || startsAtZero(topic)) return "";

@@ -12,6 +12,7 @@ import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.PlacementCommands;
 import org.larchmq.broker.settings.ShellArguments;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -92,17 +93,19 @@ public final class SingleShardQueues {
     private String whySpread(Routes routes, String name) {
         PlacementRule rule = routes.ruleFor(name);
         if (isByKey(rule.to()))
-            return "the rule '" + rule.pattern() + "' places it by key; first run: larchmq placement set '"
-                    + (name.contains(ANY_WORD) ? rule.pattern() : name) + "' --shards "
-                    + String.join(",", rule.to().shards()) + " --by name --move";
+            return "the rule '" + rule.pattern() + "' places it by key; first run: "
+                    + PlacementCommands.set(
+                            name.contains(ANY_WORD) ? rule.pattern() : name,
+                            rule.to().shards(),
+                            " --by name --move");
         if (policy.deadLetterQueues().contains(name))
             return "every shard has its own part of a dead-letter or expiry queue; use another queue";
         boolean hasLeftovers = name.contains(ANY_WORD)
                 ? rule.isChanging() || !rule.former().shards().isEmpty()
                 : routes.readers(DestinationKind.QUEUE, name).size() > 1;
         if (!hasLeftovers) return "";
-        return "its former shards may still have messages; repeat its placement command with --move, or run:"
-                + " larchmq placement prune '" + rule.pattern() + "'";
+        return "its former shards may still have messages; repeat its placement command with --move, or run: "
+                + PlacementCommands.prune(rule.pattern());
     }
 
     /**

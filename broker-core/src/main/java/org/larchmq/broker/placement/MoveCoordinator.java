@@ -123,13 +123,8 @@ final class MoveCoordinator {
     private List<String> furtherSources(List<PlacementRule> changing) {
         if (changing.stream().anyMatch(rule -> !rule.route().moves().isEmpty())) return List.of();
         return ownership.routes().shardNames().stream()
-                .filter(this::isReachable)
+                .filter(sharding.directory()::isReachable)
                 .toList();
-    }
-
-    private boolean isReachable(String shard) {
-        return shard.equals(ownership.self())
-                || sharding.directory().leader(shard).isPresent();
     }
 
     /** Messages can only be appended, so the newer ones of a change that has switched must first join the older ones. */
@@ -173,7 +168,7 @@ final class MoveCoordinator {
         return rules.stream()
                 .flatMap(rule -> rule.route().takers().stream())
                 .distinct()
-                .filter(shard -> !isReachable(shard));
+                .filter(shard -> !sharding.directory().isReachable(shard));
     }
 
     private List<String> outageRemedies(List<PlacementRule> changing) {

@@ -19,6 +19,7 @@ import org.larchmq.broker.retention.RetentionQuota;
 import org.larchmq.broker.settings.BacklogLimits;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.PlacementCommands;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.Subscription;
@@ -177,9 +178,10 @@ final class MoveForecast {
                     + ", which a seek will replay after the newer ones"
                     + (former.size() > 1
                             ? ""
-                            : " (\"larchmq placement set '" + patternOfFormer(now, name, former.get(0))
-                                    + "' --shards " + former.get(0)
-                                    + " --move\" beforehand keeps their order)"));
+                            : " (\""
+                                    + PlacementCommands.set(
+                                            patternOfFormer(now, name, former.get(0)), former, " --move")
+                                    + "\" beforehand keeps their order)"));
         });
         return found;
     }

@@ -315,8 +315,7 @@ public final class PlacementAdmin {
     }
 
     private boolean isReachable(String shard) {
-        return shard.equals(ownership.self())
-                || sharding.directory().leader(shard).isPresent();
+        return sharding.directory().isReachable(shard);
     }
 
     /** Empty if all of these shards are reachable. */

@@ -11,6 +11,7 @@ import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.ShardReport;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
+import org.larchmq.broker.settings.PlacementCommands;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.routing.Routes;
@@ -64,7 +65,7 @@ public final class UnreachableData {
                 + "', which are duplicates if they were moved or consumed after the backup; " + remaining
                 + (ownership.move() != null || routes.ruleFor(pattern).isChanging()
                         ? "check again when the running move or change has ended (see 'larchmq placement list')"
-                        : "run: larchmq placement prune '" + pattern + "'");
+                        : "run: " + PlacementCommands.prune(pattern));
     }
 
     private String remedyFor(Destination destination, boolean canHandOver) {
@@ -74,10 +75,11 @@ public final class UnreachableData {
         if (canHandOver) return "run: larchmq shard drain " + ownership.self() + " --move";
         if (destination.isPattern()) return "run: larchmq placement set MATCHING_TOPIC --shards " + ownership.self();
         // several shards can have such partitions, so all of them must print the same command
-        return "run: larchmq placement set '" + destination.name() + "' --shards "
-                + (ownership.routes().route(destination.name()).isPartitioned()
-                        ? String.join(",", ownership.routes().shardNames()) + " --by key"
-                        : ownership.self());
+        String name = destination.name();
+        return "run: "
+                + (ownership.routes().route(name).isPartitioned()
+                        ? PlacementCommands.set(name, ownership.routes().shardNames(), " --by key")
+                        : PlacementCommands.set(name, List.of(ownership.self()), ""));
     }
 
     /** Whether a drain would move the messages to their owners, and change no rule. A move waits for undefined subscriptions. */

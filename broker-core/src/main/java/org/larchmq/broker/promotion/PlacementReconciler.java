@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.ownership.PlacementUpdate;
 import org.larchmq.broker.ownership.SubscriptionDefinition;
+import org.larchmq.broker.settings.PlacementCommands;
 import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.broker.sharding.ShardRecords;
 import org.larchmq.broker.subscription.SubscriptionInventory;
@@ -88,8 +89,8 @@ final class PlacementReconciler {
             changes.put(PlacementUpdate.RULES + pattern, out.toByteArray());
             amended = amended.with(List.of(rule));
             report.addNote("Shard '" + shard + "' may have messages under '" + pattern
-                    + "' again, and is read as a former owner. When they are consumed, run: larchmq placement prune '"
-                    + pattern + "'");
+                    + "' again, and is read as a former owner. When they are consumed, run: "
+                    + PlacementCommands.prune(pattern));
         }
     }
 

@@ -71,6 +71,11 @@ public final class ShardDirectory {
         return shard(shard).flatMap(known -> network.leader(shard, known.storeId()));
     }
 
+    /** Whether a shard is this one, or has a leader that can be reached from here. */
+    public boolean isReachable(String shard) {
+        return shard.equals(self.name()) || leader(shard).isPresent();
+    }
+
     /** What an operator can do about a shard other than main that has no reachable leader. */
     public static String remedyForUnreachable(String shard) {
         return "start shard '" + shard

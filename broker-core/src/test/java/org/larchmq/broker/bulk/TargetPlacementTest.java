@@ -8,9 +8,15 @@ import org.larchmq.routing.Routes;
 
 class TargetPlacementTest {
     @ParameterizedTest
-    @CsvSource({"orders, orders", "a*b, >", "a/#, >"})
-    void aRemedyNamesAnOriginWithoutARuleOnlyIfThatIsAValidPattern(String origin, String pattern) {
-        assertThat(TargetPlacement.patternToMove(Routes.SINGLE.ruleFor(origin), origin))
-                .isEqualTo(pattern);
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            orders | there, run: larchmq placement set 'orders' --shards main --move
+            it's   | there, run: larchmq placement set 'it'\\''s' --shards main --move
+            -dash  | there, run: larchmq placement set --shards main --move -- '-dash'
+            a*b    | all else that matches '>' and is on a former owner, run: larchmq placement set '>' --shards main --move
+            a/#    | all else that matches '>' and is on a former owner, run: larchmq placement set '>' --shards main --move
+            """)
+    void aRemedyConcernsOnlyTheOriginOrSaysWhatElseItMoves(String origin, String remedy) {
+        assertThat(TargetPlacement.moveUnder(Routes.SINGLE.ruleFor(origin), origin))
+                .endsWith(remedy);
     }
 }

@@ -92,6 +92,8 @@ public final class LarchCommand implements Runnable {
                 ? nearest(unknown.get(), command.getCommandSpec().optionsMap().keySet())
                 : nearestCommand(e).map(name -> command.getCommandSpec().qualifiedName() + " " + name);
         meant.ifPresent(name -> err.println("did you mean '" + name + "'?"));
+        if (unknown.isEmpty() && mayHaveHyphenatedName(command, arguments))
+            err.println("If a name starts with '-', give all options first, then '--', and then the name.");
         err.println("Try: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCodes.USAGE;
     }
@@ -110,6 +112,11 @@ public final class LarchCommand implements Runnable {
     private static boolean isAboutAWord(ParameterException e) {
         return e instanceof CommandLine.UnmatchedArgumentException mistake
                 && !mistake.getUnmatched().get(0).startsWith("-");
+    }
+
+    private static boolean mayHaveHyphenatedName(CommandLine command, String[] arguments) {
+        return !command.getCommandSpec().positionalParameters().isEmpty()
+                && Stream.of(arguments).anyMatch(word -> word.matches("-\\p{L}.+"));
     }
 
     /** A mistyped option is the mistake, whatever is missing because of it. */

@@ -54,6 +54,8 @@ class LarchCommandTest {
                 "start --data d --config no.yaml           | 2 | the configuration file no.yaml does not exist",
                 "destination set queue://a ordering --data d | 2 | VALUE",
                 "destination set queue://a ordering key --data no-such | 3 | no broker is running on no-such",
+                "placement prune -dash --data d            | 2 | give all options first, then '--'",
+                "placement prune --data no-such -- -dash   | 3 | no broker is running on no-such",
                 "strat                                     | 2 | did you mean 'larchmq start'?",
                 "send orders x --url 127.0.0.1:1           | 2 | larchmq: --url: broker URI '127.0.0.1:1'",
                 "''                                        | 2 | a command is missing",

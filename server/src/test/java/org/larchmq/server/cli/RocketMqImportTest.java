@@ -238,7 +238,7 @@ class RocketMqImportTest {
                 var other = main.shard("b", directory.resolve("b"), "rocketmq.port=0")) {
             run(main, ExitCodes.OK, "placement", "set", "jobs", "--shards", "main,b", "--by", "key");
             assertThat(run(other, ExitCodes.FAILED, "import", "--from-rocketmq", source.address()))
-                    .contains("larchmq placement set jobs --shards main");
+                    .contains("larchmq placement set 'jobs' --shards main");
 
             run(main, ExitCodes.OK, "placement", "set", "jobs", "--shards", "main");
             await().until(() ->
