@@ -85,8 +85,18 @@ final class Handshake implements Claimant {
         Authentication.checkUserName(user);
         // a name alone proves nothing, so the client is the user of its certificate, or anonymous
         connection
-                .authentication((text, answered) -> {}, this::loggedIn)
+                .authentication((text, answered) -> {}, who -> countingRefusal(() -> loggedIn(who)))
                 .beginPlainOnly(password.isEmpty() ? "" : user, password);
+    }
+
+    /** The login has counted as successful, so without this no metric would show that the client is locked out. */
+    private void countingRefusal(Runnable step) {
+        try {
+            step.run();
+        } catch (ProtocolException e) {
+            connection.endpoint().tallies().refused(e.code());
+            throw e;
+        }
     }
 
     /** All that can be refused without the session is checked before another connection is closed for this one. */
@@ -119,7 +129,7 @@ final class Handshake implements Claimant {
         }
         connection.handshakeCompleted();
         service.whenLoaded(() -> connection.run(() -> {
-            slot = service.sessions().claim(clientId, who, this);
+            countingRefusal(() -> slot = service.sessions().claim(clientId, who, this));
             connection.logAs(clientId);
         }));
     }

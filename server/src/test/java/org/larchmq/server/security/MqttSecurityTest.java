@@ -229,10 +229,13 @@ class MqttSecurityTest extends ProtocolSecurityFixture {
     @Test
     void aDeniedWillRefusesTheConnectionAndKeepsTheSession() throws Exception {
         MqttTestClient first = connect(v5(user).persistent());
+        String refusals = "larchmq_requests_refused_total{reason=\"authorization\"}";
+        double refused = metric(refusals);
 
         assertRefused(
                 () -> connect(v5(user).will(Publication.of("bills/q", "offline", 1))), NOT_AUTHORIZED, "permission");
 
+        SecuredBroker.await(() -> metric(refusals) > refused);
         first.ping();
         resume();
         awaitAudited("send", "refused");
