@@ -142,6 +142,28 @@ class CommitOrderTest {
         assertThat(output.getAll()).doesNotContain("LMQ640");
     }
 
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void onlyASavepointBeforeTheSendExplainsItsMissingRow(CapturedOutput output) {
+        application(false).run(context -> {
+            var transaction = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            LarchTemplate template = context.getBean(LarchTemplate.class);
+            transaction.executeWithoutResult(status -> {
+                Object savepoint = status.createSavepoint();
+                template.send("events", "undone");
+                status.rollbackToSavepoint(savepoint);
+            });
+            assertThat(output.getAll()).doesNotContain("LMQ640");
+
+            transaction.executeWithoutResult(status -> {
+                template.send("events", "discarded");
+                status.rollbackToSavepoint(status.createSavepoint());
+                assertThatRuntimeException().isThrownBy(() -> new JdbcTemplate(dataSource).execute("SELECT 1 / 0"));
+            });
+            Awaitility.await().until(() -> output.getAll().contains("LMQ640"));
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void laterCommitCannotOvertakeTheDecisionOfAnEarlierOne(boolean usesJpa) {

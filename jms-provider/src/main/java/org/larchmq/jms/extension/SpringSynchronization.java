@@ -1,5 +1,8 @@
 package org.larchmq.jms.extension;
 
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +16,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @NullMarked
 final class SpringSynchronization implements TransactionSynchronization {
     private final HalfMessage half;
+    /** Savepoints that follow the outbox row, so that a rollback to them keeps it. Weak, because a batch can set very many. */
+    private final Set<Object> laterSavepoints = Collections.newSetFromMap(new WeakHashMap<>());
+
     private boolean rolledBackToSavepoint;
     /** Spring reports most failed commits as rollbacks, even if only the database's reply was lost. */
     private boolean commitAttempted;
@@ -56,8 +62,13 @@ final class SpringSynchronization implements TransactionSynchronization {
     }
 
     @Override
+    public void savepoint(Object savepoint) {
+        if (half.unverifiedRow() != null) laterSavepoints.add(savepoint);
+    }
+
+    @Override
     public void savepointRollback(Object savepoint) {
-        rolledBackToSavepoint = true;
+        if (!laterSavepoints.contains(savepoint)) rolledBackToSavepoint = true;
     }
 
     @Override
