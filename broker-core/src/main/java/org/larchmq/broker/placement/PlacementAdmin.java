@@ -282,7 +282,9 @@ public final class PlacementAdmin {
                 .requireClear(
                         ErrorCode.ILLEGAL_STATE,
                         "these rules use the shard",
-                        "run 'larchmq shard drain " + shard + "' first");
+                        // a drain does not end while the shard is down
+                        "run 'larchmq shard drain " + shard + (force && !isReachable(shard) ? " --no-wait" : "")
+                                + "' first, and then repeat this command");
         List<PlacementRule> rules = rulesNaming(shard);
         command.ask(List.of(shard), new ShardQuery(ShardQuery.Kind.LEFTOVERS, shard), report -> {
             if (force && !report.isComplete() && !isReachable(shard)) {

@@ -107,6 +107,19 @@ class ShardRemovalTest extends ShardScenario {
     }
 
     @Test
+    void theRemedyForALostShardDoesNotWaitForIt() {
+        place("q", "b");
+        shards.crash("b");
+        shards.advance(5_000);
+        var transcript = new ArrayList<String>();
+
+        new SimulatedOperator(shards, transcript).pursue("shard remove b --force");
+
+        assertThat(transcript).contains("$ shard drain b --no-wait");
+        assertThat(shards.routes().shardNames()).doesNotContain("b");
+    }
+
+    @Test
     void aDrainPassesOverAnUnreachableSuccessor() {
         place(">", "b");
         place("q", "c");

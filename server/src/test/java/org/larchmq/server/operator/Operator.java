@@ -42,7 +42,8 @@ final class Operator {
 
     /** Confirms if it is asked to, and leaves a long change running, as Ctrl-C does. */
     Ran run(String shard, String command) {
-        Ran ran = execute(shard, WAITS.matcher(command).lookingAt() ? command + " --no-wait" : command);
+        boolean waits = WAITS.matcher(command).lookingAt() && !command.contains("--no-wait");
+        Ran ran = execute(shard, waits ? command + " --no-wait" : command);
         if (ran.err().contains("add --yes")) ran = execute(shard, command + " --yes");
         log.accept(shard + "$ " + command + " -> " + ran.exitCode() + " " + text(ran));
         return ran;
