@@ -123,7 +123,7 @@ class ProducerCreditTest extends AmqpBroker {
                     .send(larch.createQueue(name), "timer");
         fill(2);
         set("limit.messages", "2");
-        Session session = connect("?jms.sendTimeout=3000").createSession();
+        Session session = connect("?jms.sendTimeout=3000&jms.closeTimeout=1000").createSession();
         Queue queue = session.createQueue(name);
         MessageProducer producer = session.createProducer(null);
 
