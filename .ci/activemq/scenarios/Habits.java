@@ -246,6 +246,29 @@ final class Habits {
     }
 
     @Scenario(on = "classic", clients = "native")
+    static void brokerTimes(Peer peer) throws Exception {
+        boolean isOurs = peer.differs("Reading `JMSActiveMQBrokerInTime` or `JMSActiveMQBrokerOutTime`");
+        var received = roundTrip(peer);
+        Peer.equal(isOurs, received.getObjectProperty("JMSActiveMQBrokerInTime") == null);
+        Peer.equal(isOurs, received.getObjectProperty("JMSActiveMQBrokerOutTime") == null);
+    }
+
+    @Scenario(on = "classic", clients = "native")
+    static void generatedClientId(Peer peer) throws Exception {
+        Connection connection = peer.unusedConnection();
+        connection.start();
+        Peer.equal(peer.differs("`getClientID()` without a configured ID"), connection.getClientID() == null);
+    }
+
+    @Scenario(on = "classic", clients = "native")
+    static void priorityAboveNine(Peer peer) throws Exception {
+        Session session = peer.session();
+        var producer = session.createProducer(session.createQueue(peer.name));
+        peer.onlyTheOriginalAccepts("Sending with a priority above 9", "from 0 to 9",
+                () -> producer.send(session.createTextMessage("1"), DeliveryMode.PERSISTENT, 10, 0));
+    }
+
+    @Scenario(on = "classic", clients = "native")
     static void absentNumberInMap(Peer peer) throws Exception {
         var map = peer.session().createMapMessage();
         var read = new CompletableFuture<>();

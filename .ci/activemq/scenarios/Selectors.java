@@ -101,6 +101,15 @@ final class Selectors {
         sample.check(true, "JMSDeliveryMode = 'PERSISTENT'");
     }
 
+    @Scenario(on = "artemis", clients = "native")
+    static void artemisIdentifiers(Peer peer) throws Exception {
+        Sample sample = Sample.of(peer);
+        sample.check(!peer.differs("`AMQPriority`, `AMQDurable`, `AMQSize` or a similar identifier in a selector"),
+                "AMQPriority = 4", "AMQDurable = 'DURABLE'", "AMQSize > 0");
+        sample.check(true, "JMSPriority = 4");
+        peer.onlyTheOriginalAccepts("The selector prefix `hyphenated_props:`", "underscores", () -> sample.check(true, "hyphenated_props:a-b IS NULL"));
+    }
+
     @Scenario(clients = "native")
     static void division(Peer peer) throws Exception {
         Sample sample = Sample.of(peer);

@@ -135,6 +135,8 @@ public enum Leniency {
         if (this == NONE || name == null) return;
         if (HEADERS.contains(name)) warn("the header " + name + " is not a property; call get" + name + "()");
         if (name.equals("JMSXGroupSeq")) warn("JMSXGroupSeq is absent unless the producer sets it; treat that as 0");
+        if (name.equals("JMSActiveMQBrokerInTime") || name.equals("JMSActiveMQBrokerOutTime"))
+            warn(name + " is absent; call getJMSTimestamp()");
     }
 
     public void disablesMessageIds() {

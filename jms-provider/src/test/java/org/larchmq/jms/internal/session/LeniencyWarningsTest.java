@@ -35,6 +35,7 @@ class LeniencyWarningsTest {
                             line -> assertThat(line).contains("noLocal"),
                             line -> assertThat(line).contains("setDisableMessageID"),
                             line -> assertThat(line).contains("JMSXGroupSeq"),
+                            line -> assertThat(line).contains("JMSActiveMQBrokerInTime"),
                             line -> assertThat(line).contains("getJMSCorrelationID()"),
                             line -> assertThat(line).contains("getJMSMessageID()"));
         } finally {
@@ -51,6 +52,8 @@ class LeniencyWarningsTest {
             session.createDurableSubscriber(session.createTopic("t"), "s", null, true);
             session.createProducer(null).setDisableMessageID(true);
             assertThat(session.createMessage().getObjectProperty("JMSXGroupSeq"))
+                    .isNull();
+            assertThat(session.createMessage().getObjectProperty("JMSActiveMQBrokerInTime"))
                     .isNull();
             Set<Message> seen = new HashSet<>();
             for (int i = 0; i < 2; i++) {
