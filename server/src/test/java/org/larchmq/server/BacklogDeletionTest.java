@@ -144,6 +144,18 @@ class BacklogDeletionTest {
         }
 
         @Test
+        void drainedSubscriptionThatMissesScheduledMessagesIsLogged() {
+            try (JMSContext context = connect("native")) {
+                context.setClientID(topic);
+                subscribe(context, topic, null, false).close();
+                for (String text : List.of("first", "second"))
+                    context.createProducer().setDeliveryDelay(3_600_000).send(context.createTopic(topic), text);
+                context.unsubscribe("audit");
+            }
+            assertDeleted("misses what is scheduled", "unsubscribed by");
+        }
+
+        @Test
         void emptySubscriptionIsReplacedWithoutAWarning() {
             try (JMSContext context = connect("native")) {
                 context.setClientID(topic);

@@ -243,12 +243,7 @@ public final class Listings {
     /** Whether a topic that feeds a durable subscription has scheduled messages on this shard. */
     public boolean hasScheduledFor(String clientId, String name) {
         Subscription subscription = state.findSubscription(true, clientId, name);
-        if (subscription == null) return false;
-        Destination source = subscription.destination();
-        if (!source.isPattern()) return source.delayedMessages() > 0;
-        return state.destinations().stream()
-                .anyMatch(topic -> topic.delayedMessages() > 0
-                        && state.patterns().matching(topic).contains(source));
+        return subscription != null && state.scheduledFor(subscription.destination()) > 0;
     }
 
     /** Whether this shard has a topic of this name, but no queue. */

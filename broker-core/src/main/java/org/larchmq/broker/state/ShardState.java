@@ -351,6 +351,21 @@ public final class ShardState implements StateMachine {
         return directory.patterns();
     }
 
+    /** The scheduled messages of a destination, or of all topics that a pattern matches. */
+    public long scheduledFor(Destination source) {
+        if (!source.isPattern()) return source.delayedMessages();
+        return destinations().stream()
+                .filter(each -> each.isTopic() && each.delayedMessages() > 0)
+                .filter(each -> each.equals(source) || patterns().matching(each).contains(source))
+                .mapToLong(Destination::delayedMessages)
+                .sum();
+    }
+
+    /** Whether deleting a subscription would cost it a message, including those that are scheduled or not committed yet. */
+    public boolean hasBacklog(Subscription subscription) {
+        return subscription.hasOutstanding() || scheduledFor(subscription.destination()) > 0;
+    }
+
     public Inventory inventory() {
         return directory.inventory();
     }

@@ -19,7 +19,6 @@ import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.SelectorHistory;
 import org.larchmq.broker.session.SelectorChange;
-import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 
 /**
@@ -100,7 +99,7 @@ final class NarrowingPreview {
         }
         Feed feed = feeds.feed(local);
         List<String> items = new ArrayList<>(List.of(Item.WIDER_CONSUMERS.of(widerConsumers(feed, selector), "")));
-        items.add(Item.SCHEDULED.of(scheduledFor(local.destination()), ""));
+        items.add(Item.SCHEDULED.of(core.state().scheduledFor(local.destination()), ""));
         AtomicLong held = new AtomicLong();
         var messages = new UnselectedMessages(feed, List.of(Selector.parse(selector)), Integer.MAX_VALUE);
         SortedMap<String, Long> dropped = new TreeMap<>();
@@ -123,16 +122,6 @@ final class NarrowingPreview {
                                     : ShardReport.ofObstacles(
                                             List.of("its backlog cannot be read: " + failure.getMessage())));
                 });
-    }
-
-    private long scheduledFor(Destination source) {
-        if (!source.isPattern()) return source.delayedMessages();
-        return core.state().destinations().stream()
-                .filter(each -> each.isTopic() && each.delayedMessages() > 0)
-                .filter(each -> each.equals(source)
-                        || core.state().patterns().matching(each).contains(source))
-                .mapToLong(Destination::delayedMessages)
-                .sum();
     }
 
     private static long widerConsumers(Feed feed, String selector) {

@@ -486,7 +486,7 @@ public final class SubscriptionCoordinator {
             if (existing == null) {
                 Subscription unused = subscriptions.findUnused(name.owner(), name.name());
                 deletedMessages = unused.unsettled();
-                checkBacklog(unused.hasOutstanding());
+                checkBacklog(state.hasBacklog(unused));
                 if (!dryRun) subscriptions.unsubscribe(name.owner(), name.name(), cause, requester);
                 then.run();
                 return;

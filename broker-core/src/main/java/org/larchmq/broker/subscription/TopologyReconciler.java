@@ -83,7 +83,7 @@ public final class TopologyReconciler {
                 .toList();
         String unsettled = Long.toString(local.unsettled());
         return ShardReport.ofObstacles(uses)
-                .withItems(local.hasOutstanding() ? List.of(unsettled, HAS_BACKLOG) : List.of(unsettled));
+                .withItems(state.hasBacklog(local) ? List.of(unsettled, HAS_BACKLOG) : List.of(unsettled));
     }
 
     /** Describes the active subscriptions that this shard should have but could not create. */

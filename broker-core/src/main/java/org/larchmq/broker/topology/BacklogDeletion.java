@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.SubscriptionTerms;
 import org.larchmq.message.Trail;
@@ -40,6 +41,19 @@ public final class BacklogDeletion {
                     cause);
         else
             LOG.debug("LMQ282 Deleted {} of a non-durable subscription on {}: {}", count(messages), destination, cause);
+    }
+
+    /** Also logs the scheduled messages that a durable subscription misses, except for one that ends with a protocol's session. */
+    static void runDurable(ShardState state, Subscription subscription, String cause, Runnable deletion) {
+        long scheduled = subscription.terms().isManaged() ? 0 : state.scheduledFor(subscription.destination());
+        run(subscription, cause, deletion);
+        if (scheduled == 0) return;
+        LOG.warn(
+                "LMQ282 Deleted the durable {}, which therefore misses what is scheduled on {} ({}): {}",
+                SubscriptionName.of(subscription),
+                subscription.destination(),
+                count(scheduled),
+                cause);
     }
 
     /** A group keeps its backlog, but drops the messages that its new filter rejects as it reads them, so their number is not known yet. */

@@ -127,7 +127,7 @@ public final class SelectorChanges {
         return new ProtocolException(
                 ErrorCode.SUBSCRIPTION_CONFLICT,
                 "this consumer would replace the durable " + existing.name() + " of topic://" + existing.topic()
-                        + " and delete its backlog; " + remedy);
+                        + " and delete its backlog, which includes the topic's scheduled messages; " + remedy);
     }
 
     public static String remedy(SubscriptionDefinition existing, SubscriptionDefinition wanted) {

@@ -174,7 +174,7 @@ public final class TopicSubscriptions {
         checkNotHeldByBranch(existing);
         if (terms.durable()) checkSelector(selector, existing);
         else end(existing);
-        if (terms.durable() && existing.hasOutstanding() && selectorChanges.protectsBacklog(current))
+        if (terms.durable() && selectorChanges.protectsBacklog(current) && state.hasBacklog(existing))
             throw SelectorChanges.refusal(current, wanted);
         return create(topic, terms, token); // one entry ends the durable one that is there, and makes the other
     }
@@ -338,7 +338,7 @@ public final class TopicSubscriptions {
         } else {
             String cause =
                     BacklogDeletion.replaced(replaced.destination().name(), replaced.terms(), topic.name(), terms);
-            BacklogDeletion.run(replaced, cause, () -> journal.append(created));
+            BacklogDeletion.runDurable(state, replaced, cause, () -> journal.append(created));
         }
         Subscription subscription = made(state.findSubscription(true, terms.owner(), terms.name()));
         selectorChanges.apply(subscription, terms); // an import or a new partition brings earlier selectors
@@ -372,7 +372,7 @@ public final class TopicSubscriptions {
         Subscription unused = findUnused(clientId, name);
         durableUsed.accept(SubscriptionName.of(unused));
         recorder.beforeDeletion(unused, requester);
-        BacklogDeletion.run(unused, cause, () -> journal.append(new SubscriptionDeleted(unused.id())));
+        BacklogDeletion.runDurable(state, unused, cause, () -> journal.append(new SubscriptionDeleted(unused.id())));
     }
 
     /**

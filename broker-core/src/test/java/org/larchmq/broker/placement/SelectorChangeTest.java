@@ -69,6 +69,20 @@ class SelectorChangeTest {
         }
 
         @Test
+        void aScheduledMessageOfAMatchingTopicProtectsAWildcardSubscription() {
+            shards.set("topic://>", "replaceSubscriptions", "if-empty");
+            SimulatedClient first = connect(home);
+            ask(then -> first.subscribe(1, "*", "audit", SHARED_DURABLE, PAID, 0, then));
+            first.disconnect();
+            store(home, TOPIC, "orders", new Draft().tag("paid").dueAfter(60_000));
+
+            Reply refusal = ask(then -> connect(home).subscribe(1, "*", "audit", SHARED_DURABLE, BOTH, 9, then));
+
+            assertThat(refusal.code()).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
+            assertThat(refusal.text()).contains("scheduled messages");
+        }
+
+        @Test
         void aQueueThatHoldsWhatATopicsConsumersWaitForIsReportedOnce() throws ClassNotFoundException {
             try (var log = new CapturedLog(Class.forName("org.larchmq.broker.query.UnconsumedSearch"))) {
                 store(home, QUEUE, "orders", new Draft());
