@@ -21,7 +21,7 @@ import org.larchmq.server.Entrances.Entrance;
 import org.larchmq.server.Exits.Exit;
 
 /** A former leader loads its state again, and its heap need not have room for two copies. */
-@Tag("slow")
+@Tag("soak")
 @Timeout(180)
 class FormerLeaderMemoryTest {
     private static final String[] PORTS = {

@@ -259,7 +259,7 @@ class ConnectionTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void silentBrokerDelaysTheStartOnceAndListenersConnectLater() throws IOException {
         ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
         int port = silent.getLocalPort();
@@ -383,7 +383,7 @@ class ConnectionTest {
 
     /** Each login takes six seconds, so a limit for each listener would add up to 54. */
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void slowBrokerDelaysTheStartByTwentySecondsAtMost() throws Exception {
         var isSlow = new AtomicBoolean(true);
         Authenticator users = (user, password) ->

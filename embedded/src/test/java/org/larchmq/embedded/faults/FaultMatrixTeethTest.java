@@ -20,7 +20,7 @@ import org.larchmq.wire.FrameType;
 
 /** Clients and brokers with the mistakes that the matrix is there to find: it must find each of them. */
 @Timeout(120)
-@Tag("slow")
+@Tag("soak")
 class FaultMatrixTeethTest {
     private static final CombinationRun.Patience LITTLE = new CombinationRun.Patience(1_000, 2_000);
 

@@ -631,6 +631,7 @@ class BridgeTest {
     }
 
     @Test
+    @Tag("soak")
     void aRouteWhoseBrokerFallsSilentIsNoLongerIdle() {
         untilIdle = Duration.ZERO;
         Bridge bridge = start();

@@ -107,7 +107,7 @@ class BackupCommandTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
+    @Tag("soak")
     void aClusterOnABackupWarnsIfItIgnoresChangesOfTheUsersFile(boolean isChanged) throws Exception {
         Path copy = directory.resolve("copy");
         try (var cluster = AdministeredBroker.leader(directory.resolve("data"))) {

@@ -71,6 +71,7 @@ class FollowerMetricsTest {
     }
 
     @Test
+    @Tag("soak")
     void aFollowerReportsTheDamageThatItsScrubFinds() throws Exception {
         try (var leader = AdministeredBroker.leader(data.resolve("a"));
                 var follower = leader.follower(data.resolve("b"));
@@ -90,6 +91,7 @@ class FollowerMetricsTest {
     }
 
     @Test
+    @Tag("soak")
     void aStandaloneBrokerFindsCorruptionThatAppearsAfterItsStart() throws Exception {
         try (var broker = new AdministeredBroker(data.resolve("a")).start()) {
             broker.call("destination create", "destination", "orders");

@@ -16,7 +16,7 @@ import org.larchmq.cluster.status.SiteStatus;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.SiteBrokers;
 
-@Tag("slow")
+@Tag("soak")
 class TwoActiveSitesTest {
     @TempDir
     private Path data;

@@ -14,7 +14,7 @@ import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.LarchProcess;
 
 /** Scripts use a broker as soon as it prints that it is ready. */
-@Tag("slow")
+@Tag("soak")
 @ExtendWith(ClassDataArchive.class)
 class ReadyLineTest {
     @Test
