@@ -146,7 +146,7 @@ public final class ProducerCredit {
      */
     public void admit(Address to, MessageBuilder message, Runnable admitted, Consumer<Answer.Refused> refused) {
         Allowance known = find(to);
-        boolean lacksCredit = known == null ? needsAdmission : known.messages <= 0;
+        boolean lacksCredit = known == null || known.messages <= 0;
         if (lacksCredit && message.cancelsTimer()) admitCancel(to, message, admitted, refused);
         else if (known != null && known.admitsSingly()) admitSingly(known, message, admitted, refused);
         else if (known != null && known.refusal != null) refused.accept(known.refusal);
