@@ -254,6 +254,15 @@ final class Habits {
     }
 
     @Scenario(on = "classic", clients = "native")
+    static void firstOfGroup(Peer peer) throws Exception {
+        boolean isOurs = peer.differs("Reading `JMSXGroupFirstForConsumer`, `scheduledJobId`, `dlqDeliveryFailureCause` or `_AMQ_ORIG_ADDRESS`");
+        Session session = peer.session();
+        var queue = session.createQueue(peer.name);
+        Peer.send(session, queue, "1", "JMSXGroupID", "a");
+        Peer.equal(!isOurs, Peer.expect(session.createConsumer(queue), "1").getBooleanProperty("JMSXGroupFirstForConsumer"));
+    }
+
+    @Scenario(on = "classic", clients = "native")
     static void generatedClientId(Peer peer) throws Exception {
         Connection connection = peer.unusedConnection();
         connection.start();

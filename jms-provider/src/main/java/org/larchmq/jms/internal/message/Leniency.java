@@ -49,6 +49,15 @@ public enum Leniency {
             "JMSTimestamp",
             "JMSType");
 
+    /** Properties that those brokers add to messages, and what to use instead. */
+    private static final Map<String, String> ADDED_BY_THE_OLD_BROKERS = Map.of(
+            "JMSActiveMQBrokerInTime", "call getJMSTimestamp()",
+            "JMSActiveMQBrokerOutTime", "call getJMSTimestamp()",
+            "JMSXGroupFirstForConsumer", "do not keep a group's state in its consumer",
+            "scheduledJobId", "call getJMSMessageID()",
+            "dlqDeliveryFailureCause", "read JMS_LARCH_DEAD_LETTER_CAUSE",
+            "_AMQ_ORIG_ADDRESS", "read JMS_LARCH_ORIGINAL_DESTINATION");
+
     public static Leniency of(NameSyntax names) {
         return names == NameSyntax.ACTIVEMQ ? ACTIVEMQ : NONE;
     }
@@ -135,8 +144,8 @@ public enum Leniency {
         if (this == NONE || name == null) return;
         if (HEADERS.contains(name)) warn("the header " + name + " is not a property; call get" + name + "()");
         if (name.equals("JMSXGroupSeq")) warn("JMSXGroupSeq is absent unless the producer sets it; treat that as 0");
-        if (name.equals("JMSActiveMQBrokerInTime") || name.equals("JMSActiveMQBrokerOutTime"))
-            warn(name + " is absent; call getJMSTimestamp()");
+        String remedy = ADDED_BY_THE_OLD_BROKERS.get(name);
+        if (remedy != null) warn(name + " is absent; " + remedy);
     }
 
     public void disablesMessageIds() {
