@@ -118,7 +118,7 @@ public final class BackupLease implements AutoCloseable {
             LOG.warn(
                     "LMQ170 The backup cannot write its lease, so the broker may delete log segments before they are"
                             + " copied. Remedy: run the backup as the broker's user, or free disk space. Cause: {}",
-                    e.getMessage());
+                    e.finding());
         }
     }
 
