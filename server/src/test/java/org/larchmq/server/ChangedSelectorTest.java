@@ -191,6 +191,16 @@ class ChangedSelectorTest {
     }
 
     @Test
+    void aPatternIsNotSaidToHaveNoScheduledMessages() {
+        run(main, "subscription", "create", "a.later.>", "a.later");
+
+        var listed = main.larchmq("schedule", "list", "--destination", "topic://a.later.>");
+
+        assertThat(listed.exitCode()).isNotZero();
+        assertThat(listed.err()).contains("name one of its topics");
+    }
+
+    @Test
     void aTopicThatIsSentToInATransactionWhileItsQueueIsReadIsReported() {
         try (JMSContext context = connect("native");
                 JMSContext sender = context.createContext(JMSContext.SESSION_TRANSACTED)) {

@@ -246,6 +246,11 @@ public final class Listings {
         return subscription != null && state.scheduledFor(subscription.destination()) > 0;
     }
 
+    /** Whether a name stands for the wildcard subscriptions of this shard, and not for a topic. */
+    public boolean isOnlyPattern(String name) {
+        return state.patterns().find(name) != null && state.find(true, name) == null;
+    }
+
     /** Whether this shard has a topic of this name, but no queue. */
     public boolean hasOnlyTopic(String name) {
         return state.find(true, name) != null && state.find(false, name) == null;

@@ -173,6 +173,16 @@ public final class OpenTransactions implements StatePart {
                     message.deliverAtMillis() != 0);
     }
 
+    /** Counts, by destination ID, the messages that are scheduled if their transaction or branch commits. Reads all staged messages. */
+    Map<Integer, Integer> delayedByDestination() {
+        Map<Integer, Integer> counts = new HashMap<>();
+        for (long id : ids()) {
+            for (StagedMessage message : of(id))
+                if (message.deliverAtMillis() != 0) counts.merge(message.destinationId(), 1, Integer::sum);
+        }
+        return counts;
+    }
+
     /** They are asked for in turn, so the search begins where the last one ended. */
     private int indexOf(List<StagedMessage> staged, long physicalOffset) {
         for (int i = 0; i < staged.size(); i++) {

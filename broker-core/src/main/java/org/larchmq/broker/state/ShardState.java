@@ -5,8 +5,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
 import org.larchmq.broker.journal.BranchEntry;
 import org.larchmq.broker.journal.CrossShardEntry;
 import org.larchmq.broker.journal.DeduplicationEntry;
@@ -351,13 +353,17 @@ public final class ShardState implements StateMachine {
         return directory.patterns();
     }
 
-    /** The scheduled messages of a destination, or of all topics that a pattern matches. */
+    /** The scheduled messages of a destination, or of all topics that a pattern matches, including those of undecided transactions. */
     public long scheduledFor(Destination source) {
-        if (!source.isPattern()) return source.delayedMessages();
+        Map<Integer, Integer> staged = openTransactions.delayedByDestination();
+        ToLongFunction<Destination> scheduled = each -> (long) each.delayedMessages()
+                + halves.delayedMessagesFor(each.id())
+                + staged.getOrDefault(each.id(), 0);
+        if (!source.isPattern()) return scheduled.applyAsLong(source);
         return destinations().stream()
-                .filter(each -> each.isTopic() && each.delayedMessages() > 0)
+                .filter(each -> each.isTopic() && scheduled.applyAsLong(each) > 0)
                 .filter(each -> each.equals(source) || patterns().matching(each).contains(source))
-                .mapToLong(Destination::delayedMessages)
+                .mapToLong(scheduled)
                 .sum();
     }
 

@@ -349,7 +349,7 @@ public final class SubscriptionCoordinator {
                 throw new ProtocolException(
                         ErrorCode.SUBSCRIPTION_CONFLICT,
                         "the durable " + name + " is " + (existing.terms().shared() ? "shared" : "not shared")
-                                + "; use it as such, unsubscribe it, or choose another name");
+                                + "; use it as such, choose another name, or unsubscribe it, which deletes its backlog");
             }
             if (existing != null && wanted.isGroup()) {
                 changeSelector(existing, wanted);

@@ -424,6 +424,6 @@ public final class TopicSubscriptions {
                 ErrorCode.SUBSCRIPTION_CONFLICT,
                 "the durable subscription '" + existing.terms().name() + "' of " + existing.destination() + " is "
                         + (existing.terms().shared() ? "shared" : "not shared")
-                        + "; use it as such, unsubscribe it, or choose another name");
+                        + "; use it as such, choose another name, or unsubscribe it, which deletes its backlog");
     }
 }

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.bulk.MessageChanges;
 import org.larchmq.broker.journal.FeatureLevel;
@@ -246,6 +248,23 @@ class SelectorChangeTest {
             shards.set("topic://orders", "replaceSubscriptions", "if-empty");
             create(PAID);
             store(home, TOPIC, "orders", new Draft().tag("paid").dueAfter(60_000));
+
+            assertThat(attach(connect(home), BOTH).code()).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void aScheduledMessageOfAnUndecidedTransactionCountsAsBacklog(boolean isHalf) {
+            shards.set("topic://orders", "replaceSubscriptions", "if-empty");
+            create(PAID);
+            SimulatedClient producer = connect(home);
+            int handle = open(producer, TOPIC, "orders");
+            byte[] message = encode(new Draft().tag("paid").dueAfter(60_000));
+            ErrorCode sent = isHalf
+                    ? ask(then -> producer.prepareHalf("shop", handle, List.of(message), then))
+                            .code()
+                    : await(then -> producer.send(1, handle, message, then));
+            assertThat(sent).isEqualTo(ErrorCode.OK);
 
             assertThat(attach(connect(home), BOTH).code()).isEqualTo(ErrorCode.SUBSCRIPTION_CONFLICT);
         }

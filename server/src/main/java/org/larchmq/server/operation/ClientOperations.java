@@ -184,7 +184,8 @@ public final class ClientOperations {
         Outcome outcome = call.outcome("delete", "Deleted", what + leftovers, messages);
         if (hasScheduled)
             outcome = outcome.withWarnings(
-                    List.of("it will miss its topic's scheduled messages, which 'larchmq schedule list' shows"));
+                    List.of(
+                            "it will miss its topic's scheduled messages, which 'larchmq schedule list' shows once their transactions have committed"));
         outcome = coverage.ofDeletion(call.get(NAME), messages).describe(outcome, messages > 0);
         if (!call.isDryRun()) return outcome;
         try {

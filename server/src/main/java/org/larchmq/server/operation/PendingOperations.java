@@ -131,6 +131,12 @@ final class PendingOperations {
 
     private static ScheduleRequest.Filter filter(Call call) {
         Optional<Address> to = call.get(TO);
+        if (to.filter(Address::isTopic)
+                .filter(topic -> call.read(shard -> shard.listings().isOnlyPattern(topic.name())))
+                .isPresent())
+            throw AdminError.BAD_REQUEST.because(
+                    "messages are scheduled on topics, and not on the pattern " + to.get(),
+                    "name one of its topics; a list without a destination shows them all");
         return new ScheduleRequest.Filter(
                 to.map(address -> Json.word(address.kind())).orElse(""),
                 to.map(Address::name).orElse(""),

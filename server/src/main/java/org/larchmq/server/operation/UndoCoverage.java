@@ -48,9 +48,7 @@ record UndoCoverage(Call call, String warning, boolean isRecorded) {
         return unless(
                         messages > RemovalRecorder.MAX_DELETED_MESSAGES,
                         "it deletes too many messages at once; a purge has no such limit")
-                .unless(
-                        subscription.startsWith(Names.MQTT_SUBSCRIPTION_PREFIX),
-                        "the subscription belongs to an MQTT session");
+                .unless(subscription.startsWith(Names.MQTT_SUBSCRIPTION_PREFIX), "it is a subscription of MQTT");
     }
 
     /** Adds the warning, and the ID of a removal that is recorded. */
