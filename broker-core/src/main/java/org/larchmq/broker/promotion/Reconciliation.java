@@ -143,7 +143,9 @@ final class Reconciliation {
                     new ByteWriter(Long.BYTES).putLong(nowMillis).toByteArray());
             report.addNote("The list of transactions may be incomplete: shard '" + name
                     + "' was left out. Repeat this command when it can be promoted, or "
-                    + ShardDirectory.remedyForUnreachable(name) + ".");
+                    + ShardDirectory.remedyForUnreachable(name)
+                    + ". If placement rules use the shard, its removal first needs 'larchmq shard drain " + name
+                    + " --no-wait'.");
         }
         return changes;
     }
