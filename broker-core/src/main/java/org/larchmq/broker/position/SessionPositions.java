@@ -267,8 +267,13 @@ public final class SessionPositions {
     private void fail(PendingRequest call, Fail report, Destination topic) {
         // only a retry needs a subscription; a broadcasting consumer has none, and would never read one
         boolean needsGroup = !report.isExhausted() || SessionRetries.isOwnRetryTopic(report);
-        if (needsGroup && group(topic, report) == null) join(topic, report);
         services.assigner().start(topic);
+        if (needsGroup && group(topic, report) == null) {
+            // a report with the wrong topic must not leave a subscription that nobody reads
+            if (!SessionRetries.isOwnRetryTopic(report))
+                SessionRetries.requireOffset(view(topic, report, report.queue()), report.offset());
+            join(topic, report);
+        }
         retries.fail(call, view(topic, report, report.queue()), report);
     }
 

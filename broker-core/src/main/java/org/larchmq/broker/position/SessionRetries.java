@@ -159,9 +159,16 @@ final class SessionRetries {
         call.answerWhenCommitted(Answer.DONE);
     }
 
+    static void requireOffset(QueueView view, long offset) {
+        if (!view.positions().scan(view.queue(), offset, offset + 1).next()) throw outside(view, offset);
+    }
+
+    private static ProtocolException outside(QueueView view, long offset) {
+        return new ProtocolException(ErrorCode.ILLEGAL_STATE, "offset " + offset + " is outside " + view);
+    }
+
     private static @Nullable WaitingMessage locate(QueueView view, long offset) {
-        if (!view.hasHad(offset) || offset == view.max())
-            throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "offset " + offset + " is outside " + view);
+        if (!view.hasHad(offset) || offset == view.max()) throw outside(view, offset);
         PositionScan position = view.positions().scan(view.queue(), offset, offset + 1);
         if (!position.next() || !view.sees(position)) return null;
         Subscription holder = view.group() != null ? view.group() : requireNonNull(view.retention());

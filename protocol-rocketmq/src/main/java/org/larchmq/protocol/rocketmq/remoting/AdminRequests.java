@@ -292,7 +292,9 @@ final class AdminRequests {
         if (position == null || topic.isEmpty() || position.isRetry() != GroupTopicNames.isRetry(topic))
             throw new ProtocolException(
                     ErrorCode.UNSUPPORTED, "this offset message id names no position; use queryMsgByUniqueKey");
-        return found(messages.at(topic, position.queue(), position.offset()));
+        List<ByteBuffer> found = messages.at(topic, position.queue(), position.offsetIn(topic));
+        // an application may have stored an ID from release 0.5
+        return found(found.isEmpty() ? messages.at(topic, position.queue(), position.offset()) : found);
     }
 
     /** A search covers the whole log, so its index is never behind. */

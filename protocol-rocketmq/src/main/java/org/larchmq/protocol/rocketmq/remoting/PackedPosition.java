@@ -13,11 +13,15 @@ import org.larchmq.routing.GroupTopicNames;
  * | 49 - 60 | queue id                                                                     |
  * | 0 - 48  | offset                                                                       |
  * </pre>
+ *
+ * <p>The client names the topic from the message object, which a listener that relays the message may have changed. The offset's upper
+ * bits are therefore XORed with a hash of the topic, so that under another topic it names no message.
  */
 @NullMarked
 public record PackedPosition(boolean isRetry, int queue, long offset) {
     private static final long MARKER = 1L << 62, RETRY = 1L << 61;
     private static final int OFFSET_BITS = 49;
+    private static final int HASH_BITS = 20;
     private static final int MAX_QUEUE = 4095;
     private static final long MAX_OFFSET = (1L << OFFSET_BITS) - 1;
 
@@ -28,7 +32,17 @@ public record PackedPosition(boolean isRetry, int queue, long offset) {
 
     /** Returns the commit log offset of the message at a position. */
     public static long pack(String topic, int queue, long offset) {
-        return new PackedPosition(GroupTopicNames.isRetry(topic), queue, offset).pack();
+        var plain = new PackedPosition(GroupTopicNames.isRetry(topic), queue, offset);
+        return plain.pack() ^ plain.mask(topic);
+    }
+
+    /** The offset in a topic. {@link #offset} is that only in a position that release 0.5 or an earlier one has packed. */
+    public long offsetIn(String topic) {
+        return offset ^ mask(topic);
+    }
+
+    private long mask(String topic) {
+        return isRetry ? 0 : (long) Math.floorMod(topic.hashCode(), 1 << HASH_BITS) << (OFFSET_BITS - HASH_BITS);
     }
 
     private long pack() {

@@ -27,7 +27,10 @@ final class RetryRequests {
         this.session = session;
     }
 
-    /** Returns false, without a response, if the message was not delivered by position. */
+    /**
+     * Returns false, without a response, if the message was not delivered by position. The broker refuses a message whose topic was changed,
+     * and the client then sends a copy, which names the original topic.
+     */
     boolean sendBack(Json fields, Response response) {
         PackedPosition position = PackedPosition.unpack(fields.number("offset", -1));
         if (position == null) return false;
@@ -39,7 +42,7 @@ final class RetryRequests {
                 Topics.checkName(topic),
                 Topics.subscription(group, topic),
                 position.queue(),
-                position.offset(),
+                position.offsetIn(topic),
                 fields.text("originMsgId"),
                 0,
                 maxDeliveries(fields.number("maxReconsumeTimes", -1)),

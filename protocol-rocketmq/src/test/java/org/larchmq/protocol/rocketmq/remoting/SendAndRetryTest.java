@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.protocol.rocketmq.RocketBroker;
 import org.larchmq.protocol.rocketmq.grpc.RawGrpcClient;
@@ -149,6 +150,40 @@ class SendAndRetryTest extends RocketBroker {
         assertThat(consumerOf("%DLQ%all").pull(0).body()).isEqualTo("poison");
         assertThatThrownBy(() -> jms().unsubscribe("all@" + topic))
                 .isInstanceOf(InvalidDestinationRuntimeException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void relayedMessageIsNotMistakenForItsCopy(boolean readsBothTopics) throws IOException {
+        topic += readsBothTopics;
+        String target = topic + "-out";
+        RawRemotingClient consumer = consumerOf(topic);
+        consumer.send("original", Map.of("UNIQ_KEY", "A1"));
+        long position = consumer.pull(0).token();
+        RawRemotingClient relay =
+                readsBothTopics ? consumerOf(target) : new RawRemotingClient(connect("rocketmq"), target);
+        relay.send("copy", Map.of("UNIQ_KEY", "A1"));
+
+        var fields = Map.of("group", "group", "originTopic", target, "offset", position, "originMsgId", "A1");
+
+        assertThat(consumer.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields).code())
+                .isNotZero();
+        if (!readsBothTopics)
+            assertThatThrownBy(() -> jms().unsubscribe("group@" + target))
+                    .isInstanceOf(InvalidDestinationRuntimeException.class);
+    }
+
+    @Test
+    void offsetIdsOfThisAndEarlierReleasesAreLookedUp() throws IOException {
+        int viewMessage = 33;
+        long firstPositionOfRelease05 = 1L << 62;
+        RawRemotingClient consumer = consumerOf(topic);
+        consumer.send("wanted", Map.of());
+
+        for (long id : List.of(consumer.pull(0).token(), firstPositionOfRelease05))
+            assertThat(consumer.call(viewMessage, Map.of("topic", topic, "offset", id))
+                            .code())
+                    .isZero();
     }
 
     @Test
