@@ -7,6 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.message.ErrorCode;
@@ -96,9 +97,12 @@ public final class Retries {
     /**
      * A consumer sends a copy to its retry topic when sending back has failed, and an orderly one when it gives a message up. The
      * original is failed instead. If the copy is refused, the client retries locally; an orderly one would then never move on.
+     *
+     * @param token null if the listener has removed it, or an older broker has delivered the message
      */
-    public void sentCopy(String group, String uniqueKey, boolean isExhausted, Consumer<Answer> done) {
-        Optional<Delivered> original = find(group, uniqueKey);
+    public void sentCopy(
+            String group, String uniqueKey, @Nullable String token, boolean isExhausted, Consumer<Answer> done) {
+        Optional<Delivered> original = find(group, uniqueKey, token);
         if (original.isPresent()) original.get().delivery.fail(isExhausted ? DEAD_LETTER : OnReturn.causedBy(CAUSE));
         else if (!isExhausted || isHeldElsewhere(group, uniqueKey)) throw notHeld();
         session.sync(done);
@@ -112,9 +116,11 @@ public final class Retries {
                         && each.group.equals(group));
     }
 
-    private Optional<Delivered> find(String group, String uniqueKey) {
+    private Optional<Delivered> find(String group, String uniqueKey, @Nullable String token) {
         return uncommitted.values().stream()
-                .filter(each -> each.delivery.isHeld() && each.uniqueKey.equals(uniqueKey) && each.group.equals(group))
+                .filter(each -> each.delivery.isHeld() && each.group.equals(group))
+                .filter(each ->
+                        token == null ? each.uniqueKey.equals(uniqueKey) : token.equals(Long.toString(each.token)))
                 .findFirst();
     }
 

@@ -202,6 +202,7 @@ final class TopicConsumer implements Subscriber.Listener {
         int queueId = servingQueue(Math.floorMod(
                 messageGroup != null ? messageGroup.hashCode() : Math.max(0, message.queueId()), queueCount));
         long token = retries.nextToken();
+        message.properties().put(SystemProperties.TOKEN, Long.toString(token));
         ByteBuffer encoded = encoder.encode(topic, message, queueId, token, delivery.deliveryCount() - 1);
         bufferOf(queues.get(queueId))
                 .add(new PullQueue.Buffered(

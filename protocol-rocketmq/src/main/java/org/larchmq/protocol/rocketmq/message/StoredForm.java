@@ -106,7 +106,7 @@ public final class StoredForm {
                 builder.priority((int) Math.min(9, SystemProperties.number(name, value)));
                 return false;
             }
-            case SystemProperties.POSITION, SystemProperties.KEY_PER_SEND -> {
+            case SystemProperties.POSITION, SystemProperties.TOKEN, SystemProperties.KEY_PER_SEND -> {
                 return true;
             }
             case SystemProperties.UNIQUE_KEY -> builder.uniqueKey(value);

@@ -82,7 +82,13 @@ final class ConsumerRequests {
             throw ProtocolException.malformed("a failed message must keep its property " + SystemProperties.POSITION);
         String uniqueKey = copy.properties().getOrDefault(SystemProperties.UNIQUE_KEY, "");
         Runnable confirm = () -> response.succeed(Map.of("msgId", "0".repeat(32), "queueId", 0, "queueOffset", 0));
-        emulated.retries().sentCopy(group, uniqueKey, copy.isExhausted(), response.unlessRefused(confirm));
+        emulated.retries()
+                .sentCopy(
+                        group,
+                        uniqueKey,
+                        copy.properties().get(SystemProperties.TOKEN),
+                        copy.isExhausted(),
+                        response.unlessRefused(confirm));
     }
 
     void dispatch(Command request, Response response) {

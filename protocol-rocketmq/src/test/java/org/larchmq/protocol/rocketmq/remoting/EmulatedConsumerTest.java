@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -211,6 +212,40 @@ class EmulatedConsumerTest {
         assertThat(client.call(RequestCode.SEND_MESSAGE, copy).code()).isZero();
         var deadLetters = new RawRemotingClient(connect(), "%DLQ%exhausted").subscribe("*");
         assertThat(deadLetters.pull(0).properties()).containsEntry("UNIQ_KEY", "A1");
+    }
+
+    @Test
+    void exhaustedCopyFailsItsOwnDeliveryAmongThoseWithTheSameKey() throws IOException {
+        var consumer = Map.of("consumerGroup", "relay");
+        client.subscribe(Map.of("groupName", "relay"), Map.of());
+        client.send("succeeds", Map.of("UNIQ_KEY", "A1"));
+        client.send("fails", Map.of("UNIQ_KEY", "A1"));
+        var properties = new HashMap<String, String>();
+        for (long offset : new long[] {0, 1}) {
+            ShardedCluster.await("the delivery", () -> {
+                Command response = client.tryPull(offset, consumer);
+                if (response.code() != ResponseCode.SUCCESS) return false;
+                properties.putAll(RawRemotingClient.firstMessage(response).properties());
+                return true;
+            });
+        }
+        properties.put("RETRY_TOPIC", topic);
+        var copy = Map.of(
+                "topic",
+                "%RETRY%relay",
+                "producerGroup",
+                "CLIENT_INNER_PRODUCER",
+                "reconsumeTimes",
+                2,
+                "maxReconsumeTimes",
+                1,
+                "properties",
+                RemotingMessages.formatProperties(properties));
+
+        assertThat(client.call(RequestCode.SEND_MESSAGE, copy).code()).isZero();
+
+        var deadLetters = new RawRemotingClient(connect(), "%DLQ%relay").subscribe("*");
+        assertThat(deadLetters.pull(0).body()).isEqualTo("fails");
     }
 
     @Test
