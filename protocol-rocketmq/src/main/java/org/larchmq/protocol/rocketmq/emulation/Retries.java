@@ -1,6 +1,7 @@
 package org.larchmq.protocol.rocketmq.emulation;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -117,11 +118,14 @@ public final class Retries {
     }
 
     private Optional<Delivered> find(String group, String uniqueKey, @Nullable String token) {
-        return uncommitted.values().stream()
+        List<Delivered> matches = uncommitted.values().stream()
                 .filter(each -> each.delivery.isHeld() && each.group.equals(group))
                 .filter(each ->
                         token == null ? each.uniqueKey.equals(uniqueKey) : token.equals(Long.toString(each.token)))
-                .findFirst();
+                .toList();
+        if (matches.size() > 1)
+            throw ProtocolException.malformed("a failed message must keep its property " + SystemProperties.TOKEN);
+        return matches.stream().findFirst();
     }
 
     private static ProtocolException notHeld() {

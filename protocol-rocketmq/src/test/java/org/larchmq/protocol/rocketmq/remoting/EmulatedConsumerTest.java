@@ -230,22 +230,24 @@ class EmulatedConsumerTest {
             });
         }
         properties.put("RETRY_TOPIC", topic);
-        var copy = Map.of(
-                "topic",
-                "%RETRY%relay",
-                "producerGroup",
-                "CLIENT_INNER_PRODUCER",
-                "reconsumeTimes",
-                2,
-                "maxReconsumeTimes",
-                1,
-                "properties",
-                RemotingMessages.formatProperties(properties));
+        var withoutToken = new HashMap<>(properties);
+        withoutToken.remove("__TOKEN");
 
-        assertThat(client.call(RequestCode.SEND_MESSAGE, copy).code()).isZero();
+        assertThat(giveUp("relay", withoutToken)).isNotZero();
+        assertThat(giveUp("relay", properties)).isZero();
 
         var deadLetters = new RawRemotingClient(connect(), "%DLQ%relay").subscribe("*");
         assertThat(deadLetters.pull(0).body()).isEqualTo("fails");
+    }
+
+    private int giveUp(String group, Map<String, String> properties) {
+        var copy = Map.ofEntries(
+                Map.entry("topic", "%RETRY%" + group),
+                Map.entry("producerGroup", "CLIENT_INNER_PRODUCER"),
+                Map.entry("reconsumeTimes", 2),
+                Map.entry("maxReconsumeTimes", 1),
+                Map.entry("properties", RemotingMessages.formatProperties(properties)));
+        return client.call(RequestCode.SEND_MESSAGE, copy).code();
     }
 
     @Test
