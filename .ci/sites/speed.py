@@ -38,6 +38,7 @@ def spread(values: list[float], unit: str) -> str:
 
 
 def measure_latency(sites: TwoSites, standby: str) -> None:
+    os.sync()  # or the sends would wait behind the writes of the previous load
     results = [result_of(start_perf(sites, LATENCY))["sendMicros"] for _ in range(ROUNDS)]
     figures = (f"{name} {spread([result[name] for result in results], 'µs')}" for name in ("p50", "p99"))
     say(f"Blocking sends of 1 KiB at 500/s, {standby}: {'; '.join(figures)}")
@@ -107,10 +108,8 @@ def main() -> None:
     result_of(start_perf(sites, []))  # warms blocking sends up
     measure_latency(sites, "no standby")
     sites.start_standby("west")
-    rate_with_standby = measure_full_rate(sites, "with a standby on the same CPUs")
-    for rate in rate_with_standby, full_rate:
-        sites.await_settled("east")
-        measure_delay(sites, rate / 2)
+    sites.await_settled("east")
+    result_of(start_perf(sites, [], warm_up_seconds=20))  # warms the standby up
     measure_latency(sites, "standby in sync")
     sites.network.throttle(4)
     measure_latency(sites, "standby behind a link of 4 Mbit/s")
@@ -118,6 +117,12 @@ def main() -> None:
     sites.network.cut("east", "west")
     measure_latency(sites, "standby unreachable")
     sites.network.heal()
+    sites.await_settled("east")
+    # These loads come after the latencies, because the shared disk is slow for a while afterwards.
+    rate_with_standby = measure_full_rate(sites, "with a standby on the same CPUs")
+    for rate in rate_with_standby, full_rate:
+        sites.await_settled("east")
+        measure_delay(sites, rate / 2)
     sites.await_settled("east")
     load = Load()
     measure_switchovers(sites, load)
