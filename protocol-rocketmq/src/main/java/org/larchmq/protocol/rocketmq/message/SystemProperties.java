@@ -33,7 +33,7 @@ public final class SystemProperties {
     /** Ours, and never stored: identifies the original when a push consumer sends a copy to its retry topic. */
     public static final String POSITION = "__POSITION";
     /** Like {@link #POSITION}, for a message that is acknowledged individually. Unlike {@link #UNIQUE_KEY}, a relayed copy does not share it. */
-    public static final String TOKEN = "__TOKEN";
+    public static final String TOKEN = "__LARCH_TOKEN";
     /** Ours, and never delivered: the producer's SDK draws a new {@link #UNIQUE_KEY} for every send. */
     public static final String KEY_PER_SEND = "__KEY_PER_SEND";
 

@@ -231,7 +231,7 @@ class EmulatedConsumerTest {
         }
         properties.put("RETRY_TOPIC", topic);
         var withoutToken = new HashMap<>(properties);
-        withoutToken.remove("__TOKEN");
+        withoutToken.remove("__LARCH_TOKEN");
 
         assertThat(giveUp("relay", withoutToken)).isNotZero();
         assertThat(giveUp("relay", properties)).isZero();
