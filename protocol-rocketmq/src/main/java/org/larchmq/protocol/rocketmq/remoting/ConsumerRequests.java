@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -163,6 +164,12 @@ final class ConsumerRequests {
                 described -> remember(heartbeat.with(name, described)));
         groups.put(name, created);
         return created;
+    }
+
+    /** The topics of a group in this connection's last heartbeat. */
+    Set<String> topicsOf(String name) {
+        Heartbeat.Group group = heartbeat.consumerGroups().get(name);
+        return group == null ? Set.of() : group.subscriptions().keySet();
     }
 
     private void remember(Heartbeat next) {

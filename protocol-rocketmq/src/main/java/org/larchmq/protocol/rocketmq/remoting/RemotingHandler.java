@@ -110,7 +110,8 @@ final class RemotingHandler implements ProtocolHandler {
                 else if (!session.retries.sendCopy(send, response)) session.consumers.sentCopy(send, response);
             }
             case RequestCode.CONSUMER_SEND_MESSAGE_BACK -> {
-                if (!session.retries.sendBack(request.fields(), response))
+                var subscribed = session.consumers.topicsOf(request.fields().text("group"));
+                if (!session.retries.sendBack(request.fields(), subscribed, response))
                     session.consumers.dispatch(request, response);
             }
             case RequestCode.END_TRANSACTION -> session.producers.endTransaction(request.fields(), response);

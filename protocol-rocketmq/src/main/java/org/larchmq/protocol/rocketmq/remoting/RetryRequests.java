@@ -1,6 +1,10 @@
 package org.larchmq.protocol.rocketmq.remoting;
 
+import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.OnReturn;
@@ -20,6 +24,12 @@ import org.larchmq.routing.GroupTopicNames;
 final class RetryRequests {
     private static final String CAUSE = "the listener failed";
     private static final OnReturn REJECTED = new OnReturn(OnReturn.AS_SET, "rejected by the consumer", "");
+    /** The refusals that a report can get because it names another topic than its message's. */
+    private static final Set<ErrorCode> WRONG_TOPIC = Set.of(
+            ErrorCode.ILLEGAL_STATE,
+            ErrorCode.CONSUMER_UNKNOWN,
+            ErrorCode.INVALID_DESTINATION,
+            ErrorCode.AUTHORIZATION);
 
     private final EdgeSession session;
 
@@ -28,27 +38,46 @@ final class RetryRequests {
     }
 
     /**
-     * Returns false, without a response, if the message was not delivered by position. The broker refuses a message whose topic was changed,
-     * and the client then sends a copy, which names the original topic.
+     * Returns false, without a response, if the message was not delivered by position. A listener may have changed the message's topic.
+     * A position is valid only in its own topic, so the group's other topics are tried next.
+     *
+     * @param subscribed the topics of the group on this connection
      */
-    boolean sendBack(Json fields, Response response) {
+    boolean sendBack(Json fields, Set<String> subscribed, Response response) {
         PackedPosition position = PackedPosition.unpack(fields.number("offset", -1));
         if (position == null) return false;
         String group = fields.text("group");
-        String topic = position.isRetry() ? Topics.RETRY + group : fields.text("originTopic");
-        if (topic.isEmpty())
+        String named = position.isRetry() ? Topics.RETRY + group : fields.text("originTopic");
+        if (named.isEmpty())
             throw ProtocolException.malformed("the request does not name the message's topic; upgrade the client");
-        var report = new Fail(
-                Topics.checkName(topic),
-                Topics.subscription(group, topic),
-                position.queue(),
-                position.offsetIn(topic),
-                fields.text("originMsgId"),
-                0,
-                maxDeliveries(fields.number("maxReconsumeTimes", -1)),
-                outcome(fields.number("delayLevel", 0)));
-        session.request((broker, id) -> broker.positions(id, report), response.unlessRefused(response::succeed));
+        Stream<String> others = subscribed.stream()
+                .filter(topic -> !position.isRetry()
+                        && !Topics.isQueue(topic)
+                        && !GroupTopicNames.isRetry(topic)
+                        && !topic.equals(named));
+        Iterator<Fail> reports = Stream.concat(Stream.of(Topics.checkName(named)), others)
+                .map(topic -> new Fail(
+                        topic,
+                        Topics.subscription(group, topic),
+                        position.queue(),
+                        position.offsetIn(topic),
+                        fields.text("originMsgId"),
+                        0,
+                        maxDeliveries(fields.number("maxReconsumeTimes", -1)),
+                        outcome(fields.number("delayLevel", 0))))
+                .toList()
+                .iterator();
+        reportUntilFound(reports, response.unlessRefused(response::succeed));
         return true;
+    }
+
+    private void reportUntilFound(Iterator<Fail> reports, Consumer<Answer> done) {
+        Fail report = reports.next();
+        session.request((broker, id) -> broker.positions(id, report), answer -> {
+            if (answer instanceof Answer.Refused why && WRONG_TOPIC.contains(why.code()) && reports.hasNext())
+                reportUntilFound(reports, next -> done.accept(next instanceof Answer.Refused ? why : next));
+            else done.accept(answer);
+        });
     }
 
     private static OnReturn outcome(long delayLevel) {

@@ -157,19 +157,32 @@ class SendAndRetryTest extends RocketBroker {
     void relayedMessageIsNotMistakenForItsCopy(boolean readsBothTopics) throws IOException {
         topic += readsBothTopics;
         String target = topic + "-out";
-        RawRemotingClient consumer = consumerOf(topic);
+        String group = "relay" + readsBothTopics;
+        RawRemotingClient consumer = remoting().subscribe(Map.of("groupName", group), Map.of());
         consumer.send("original", Map.of("UNIQ_KEY", "A1"));
-        long position = consumer.pull(0).token();
-        RawRemotingClient relay =
-                readsBothTopics ? consumerOf(target) : new RawRemotingClient(connect("rocketmq"), target);
+        long position = RawRemotingClient.firstMessage(consumer.tryPull(0, Map.of("consumerGroup", group)))
+                .token();
+        RawRemotingClient relay = new RawRemotingClient(connect("rocketmq"), target);
+        if (readsBothTopics) relay.subscribe(Map.of("groupName", group), Map.of());
         relay.send("copy", Map.of("UNIQ_KEY", "A1"));
 
-        var fields = Map.of("group", "group", "originTopic", target, "offset", position, "originMsgId", "A1");
+        var fields = Map.of(
+                "group", group, "originTopic", target, "offset", position, "originMsgId", "A1", "delayLevel", -1);
 
-        assertThat(consumer.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields).code())
+        assertThat(remoting()
+                        .call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields)
+                        .code())
+                .as("without a heartbeat")
                 .isNotZero();
+        assertThat(consumer.call(RequestCode.CONSUMER_SEND_MESSAGE_BACK, fields).code())
+                .isZero();
+        assertThat(new RawRemotingClient(connect("rocketmq"), "%DLQ%" + group)
+                        .subscribe("*")
+                        .pull(0)
+                        .body())
+                .isEqualTo("original");
         if (!readsBothTopics)
-            assertThatThrownBy(() -> jms().unsubscribe("group@" + target))
+            assertThatThrownBy(() -> jms().unsubscribe(group + "@" + target))
                     .isInstanceOf(InvalidDestinationRuntimeException.class);
     }
 
