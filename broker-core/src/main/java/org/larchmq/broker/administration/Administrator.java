@@ -45,6 +45,7 @@ import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.RetiredIds;
 import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.wiring.DeliveryServices;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -278,11 +279,16 @@ public final class Administrator {
         return messages.delayed(id, bodyBytes);
     }
 
+    /** The unpublished groups come first. A negative cursor is the number of them that earlier pages had. */
     public Page<KeyView> keys(KeyOwner owner, int after, int limit) {
-        Page<KeyView> page = keys.list(owner.allIn(shard.state()), after, limit);
-        if (after != 0) return page;
-        List<KeyView> rows = new ArrayList<>(DeferredListing.keysOf(shard.state(), owner.destinationIn(shard.state())));
-        if (rows.size() > limit) rows.subList(limit, rows.size()).clear();
+        List<Subscription> subscriptions = owner.allIn(shard.state());
+        if (after > 0) return keys.list(subscriptions, after, limit);
+        List<KeyView> unpublished = DeferredListing.keysOf(shard.state(), owner.destinationIn(shard.state()));
+        List<KeyView> rows =
+                new ArrayList<>(unpublished.stream().skip(-after).limit(limit).toList());
+        if (unpublished.size() + after > limit)
+            return new Page<>(rows, Integer.toString(after - limit), Optional.empty());
+        Page<KeyView> page = keys.list(subscriptions, 0, limit);
         rows.addAll(page.items());
         return new Page<>(rows, page.next(), page.total());
     }

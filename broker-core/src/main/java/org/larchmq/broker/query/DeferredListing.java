@@ -13,16 +13,14 @@ public final class DeferredListing {
     /** A crashed producer blocks its groups until the check-back, which is no cause for a warning. */
     private static final long WARN_AFTER_MILLIS = 60_000;
 
-    private static final int MAX_HALVES = 2_000;
-
     private DeferredListing() {}
 
-    /** The rows of {@code keys list} for the oldest of them in one destination. */
+    /** The rows of {@code keys list} for a destination, or for the topics that a pattern matches, oldest first. */
     public static List<Views.KeyView> keysOf(ShardState state, Destination destination) {
         return state
                 .halves()
                 .ordered()
-                .blockedLines(line -> line.destinationId() == destination.id(), MAX_HALVES)
+                .blockedLines(line -> feeds(state, line.destinationId(), destination), Integer.MAX_VALUE)
                 .stream()
                 .map(blocked -> new Views.KeyView(
                         blocked.line().name(),
@@ -34,6 +32,15 @@ public final class DeferredListing {
                         false,
                         false))
                 .toList();
+    }
+
+    private static boolean feeds(ShardState state, int sourceId, Destination destination) {
+        if (sourceId == destination.id()) return true;
+        Destination source = state.destination(sourceId);
+        return destination.isPattern()
+                && source != null
+                && source.isTopic()
+                && state.patterns().matching(source).contains(destination);
     }
 
     /** Describes the oldest one if it has waited for long; otherwise empty. It omits the group, which not every monitor may read. */

@@ -77,6 +77,50 @@ class PrepareOrderTest {
     }
 
     @Test
+    void allUnpublishedGroupsAreListedPageByPage() {
+        List<String> groups = List.of("a", "b", "c", "d", "e");
+        int number = 0;
+        for (String group : groups) {
+            prepare(ordered(++number, group));
+            prepare(ordered(++number, group));
+            driver.decide(number, true);
+        }
+        Administrator administrator = driver.broker.shard.administrator();
+
+        List<String> listed = new ArrayList<>();
+        String next = "0";
+        while (!next.isEmpty()) {
+            var page = administrator.keys(new KeyOwner(false, "events", ""), Integer.parseInt(next), 2);
+            page.items().forEach(row -> listed.add(row.name()));
+            next = page.next();
+        }
+
+        assertThat(listed).isEqualTo(groups);
+    }
+
+    @Test
+    void aWildcardSubscriptionListsTheUnpublishedGroupsOfItsTopics() {
+        driver.broker
+                .connect()
+                .subscribe(1, "news.>", "audit", SimulatedClient.SHARED | SimulatedClient.DURABLE, "", 0, reply -> {});
+        driver.pass(1);
+        for (int number : List.of(1, 2))
+            assertThat(driver.prepare(List.of("topic://news.eu"), List.of(ordered(number, "order-7")))
+                            .text())
+                    .isEmpty();
+        driver.decide(2, true);
+
+        assertThat(driver.broker
+                        .shard
+                        .administrator()
+                        .keys(new KeyOwner(true, "audit", ""), 0, 10)
+                        .items())
+                .singleElement()
+                .asString()
+                .contains("order-7", "unpublished");
+    }
+
+    @Test
     void operatorsSeeWhatACommittedHalfWaitsFor() {
         prepare(ordered(1, "order-7"));
         prepare(ordered(2, "order-7"));

@@ -116,7 +116,7 @@ final class PendingOperations {
                         .paged()
                         .lists(
                                 KeyView.class,
-                                call -> call.read(shard -> shard.keys(owner(call), call.afterNumber(), call.limit()))),
+                                call -> call.read(shard -> shard.keys(owner(call), keyCursor(call), call.limit()))),
                 changing("keys retry", "Redeliver the first message of a blocked message group now.")
                         .shards(ShardPlan.ANY_HOLDER)
                         .with(OWNER, KEY, CLIENT)
@@ -127,6 +127,10 @@ final class PendingOperations {
                         .shards(ShardPlan.ANY_HOLDER)
                         .with(OWNER, KEY, CLIENT)
                         .does(call -> decideKey(call, true)));
+    }
+
+    private static int keyCursor(Call call) {
+        return call.after().matches("-\\d{1,9}") ? Integer.parseInt(call.after()) : call.afterNumber();
     }
 
     private static ScheduleRequest.Filter filter(Call call) {
