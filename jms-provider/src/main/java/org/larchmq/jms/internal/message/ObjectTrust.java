@@ -158,7 +158,8 @@ public final class ObjectTrust {
         public Status checkInput(FilterInfo info) {
             if (info.arrayLength() > bytes) {
                 refused =
-                        "the object is not deserialized, because one of its arrays is longer than its serialized form";
+                        "the object is not deserialized, because one of its arrays is longer than its serialized form;"
+                                + " if it has a list from Collections.nCopies, send an ArrayList instead";
                 return Status.REJECTED;
             }
             if (!trustsAll && (info.depth() > MAX_DEPTH || info.references() > MAX_REFERENCES)) {
@@ -180,6 +181,7 @@ public final class ObjectTrust {
                 return "an object is not deserialized, since the JVM's own filter (jdk.serialFilter) rejects it: "
                         + e.getMessage();
             }
+            if (refused == null && Proxy.class.getName().equals(e.classname)) return e.getMessage();
             if (refused == null) return "the object does not fit its class: " + e.getMessage();
             return refused;
         }
@@ -226,7 +228,7 @@ public final class ObjectTrust {
 
         @Override
         protected Class<?> resolveProxyClass(String[] interfaces) throws ClassNotFoundException, IOException {
-            throw new InvalidClassException(Proxy.class.getName(), "proxies are not deserialized");
+            throw SerializedGraph.proxyRefusal();
         }
     }
 }

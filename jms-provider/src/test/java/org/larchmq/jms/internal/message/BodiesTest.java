@@ -11,6 +11,8 @@ import jakarta.jms.MessageNotWriteableException;
 import java.io.ByteArrayOutputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -430,6 +432,24 @@ class BodiesTest {
                     .hasMessageContaining("add * to the option trustedPackages");
             assertThat(new ObjectTrust(List.of("*")).deserialize(bytes).equals(object))
                     .isTrue();
+        }
+    }
+
+    @Test
+    void whatNoTrustAdmitsIsRefusedWithARemedy() throws Exception {
+        var handler = (InvocationHandler & Serializable) (target, method, arguments) -> null;
+        Object proxy = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Runnable.class}, handler);
+        var remedies = Map.of("send the plain object", proxy, "send an ArrayList", Collections.nCopies(1_000, "x"));
+        for (var remedy : remedies.entrySet()) {
+            ByteArrayOutputStream written = new ByteArrayOutputStream();
+            try (ObjectOutputStream out = new ObjectOutputStream(written)) {
+                out.writeObject(remedy.getValue());
+            }
+            var trusts = remedy.getValue() == proxy ? List.of("*", "com.shop") : List.of("*");
+            for (String trusted : trusts)
+                assertThatThrownBy(() -> new ObjectTrust(List.of(trusted)).deserialize(written.toByteArray()))
+                        .isInstanceOf(MessageFormatException.class)
+                        .hasMessageContaining(remedy.getKey());
         }
     }
 
