@@ -51,7 +51,11 @@ public final class SessionSettlements {
     public void acknowledge(int requestId, Deliveries deliveries) {
         String late = consumers.timeouts().whyLate(deliveries);
         collect(deliveries).write();
-        if (late != null) refuseLate(requestId, "the acknowledgement came too late: " + late + ", and is redelivered");
+        if (late != null)
+            refuseLate(
+                    requestId,
+                    "the acknowledgement came too late: " + late
+                            + ", and is redelivered; any messages that have not timed out are acknowledged");
         else if (requestId != 0) cycle.doneWhenCommitted(output, requestId);
         consumers.forgetEmptyHanded();
         cycle.schedule();
