@@ -3,7 +3,6 @@ package org.larchmq.server.bridge;
 import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
-import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -138,8 +137,8 @@ final class RouteRunner implements Runnable {
 
     private void failed(Exception failure, String reason) {
         if (stopIfOutOfMemory(failure)) return;
-        boolean isMisconfigured = Failures.hasCause(failure, JMSSecurityException.class)
-                || Failures.hasCause(failure, InvalidDestinationException.class);
+        boolean isMisconfigured =
+                Vendors.isForbidden(failure) || Failures.hasCause(failure, InvalidDestinationException.class);
         boolean isRemote = route.isInbound() != (failure instanceof Target.UnavailableException);
         if (Failures.hasCause(failure, InvalidClientIDException.class))
             enter(State.STANDBY, "another bridge seems to run it: " + Failures.describe(failure));

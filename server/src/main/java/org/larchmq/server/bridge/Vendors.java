@@ -3,6 +3,7 @@ package org.larchmq.server.bridge;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.Session;
@@ -27,6 +28,7 @@ final class Vendors {
     private static final String ARTEMIS_MESSAGE = "org.apache.activemq.artemis.jms.client.ActiveMQMessage";
 
     private static final Pattern CLASSIC_BAD_SCHEME = Pattern.compile("Transport (scheme|not scheme)");
+    private static final Pattern ARTEMIS_FORBIDDEN = Pattern.compile("AMQ229(032|213)");
     private static final Pattern CLASSIC_LARGE_FRAME = Pattern.compile("Frame size of .* larger than max allowed");
 
     /** These describe one delivery or the source's storage, and would mislead a consumer or a broker on the other side. */
@@ -44,6 +46,7 @@ final class Vendors {
             "x-opt-delivery-delay",
             "__AMQ_CID",
             "_AMQ_ROUTING_TYPE",
+            "_AMQ_ROUTE_TO",
             MessageIds.ARTEMIS_AMQP_ID,
             ForwardingProperties.SKIP,
             ExtensionRules.OUTBOX);
@@ -148,6 +151,12 @@ final class Vendors {
                 || (Failures.hasCause(failure, IllegalArgumentException.class)
                         && !Failures.hasCause(failure, UnresolvedAddressException.class))
                 || CLASSIC_BAD_SCHEME.matcher(Failures.describe(failure)).find();
+    }
+
+    /** Over AMQP, Artemis reports some missing permissions as internal errors. */
+    static boolean isForbidden(Exception failure) {
+        return Failures.hasCause(failure, JMSSecurityException.class)
+                || ARTEMIS_FORBIDDEN.matcher(Failures.describe(failure)).find();
     }
 
     /** Classic's client has no exception type for a header above 64 KiB. */

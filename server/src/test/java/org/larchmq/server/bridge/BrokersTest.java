@@ -105,6 +105,14 @@ class BrokersTest {
     }
 
     @Test
+    void aPermissionThatArtemisRefusesOverAmqpIsNotTakenForAnOutage() {
+        assertThat(Vendors.isForbidden(new JMSException(
+                        "AMQ229032: User: shop does not have permission [condition = amqp:internal-error]")))
+                .isTrue();
+        assertThat(Vendors.isForbidden(new JMSException("Connection refused"))).isFalse();
+    }
+
+    @Test
     void errorsShowNoPasswords() {
         assertThatThrownBy(() -> load(directory, OtherApi.class, "tcp://u:s3cret@localhost?bogus=1"))
                 .isInstanceOf(ConfigException.class)
