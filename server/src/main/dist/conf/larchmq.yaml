@@ -18,8 +18,8 @@ network:
   # tlsPort: auto
 
   ## Allows remote connections without TLS, for development or a service mesh. Clients must
-  ## authenticate, and access tokens and STOMP, MQTT and LDAP passwords still need TLS. Cluster ports
-  ## without TLS trust every peer.
+  ## authenticate, except for RocketMQ's route lookups. Access tokens and STOMP, MQTT and LDAP
+  ## passwords still need TLS. Cluster ports without TLS trust every peer.
   # allowPlaintext: false
 
   ## Like network.allowPlaintext, but clients need not authenticate if security.anonymous is true.

@@ -257,6 +257,8 @@ public final class Authentication {
         String remedy = authenticator.access().rules().hasBindings()
                 ? "ask an administrator to run `larchmq login test`"
                 : "have a new password set with `larchmq user add`";
+        if (authenticator.access().rules().hasBindings() && !origin.isPrivate())
+            remedy += "; a user of an LDAP directory must also connect with TLS";
         if (!caller.user().isEmpty())
             return caller.who() + " failed authentication: invalid user name or password; check both, or " + remedy;
         if (origin.certificate() == null)

@@ -60,7 +60,8 @@ public final class SettingKeys {
             SWITCH,
             false,
             "Allows remote connections without TLS, for development or a service mesh. Clients must"
-                    + " authenticate, and access tokens and STOMP, MQTT and LDAP passwords still need TLS. Cluster"
+                    + " authenticate, except for RocketMQ's route lookups. Access tokens and STOMP, MQTT and LDAP"
+                    + " passwords still need TLS. Cluster"
                     + " ports without TLS trust every peer.");
     static final SettingKey INSECURE = key(
             "network.insecure",

@@ -86,6 +86,13 @@ class RocketMqToolsTest {
     }
 
     @Test
+    void aManagerOfANewTopicIsToldThePermissionThatItLacks() throws IOException {
+        grant("manage");
+
+        assertRefused("'create'", UPDATE_TOPIC, "writeQueueNums", 1);
+    }
+
+    @Test
     void liftingReadOnlyIsLogged() throws IOException {
         grant("all");
         Logger logger = (Logger) LoggerFactory.getLogger(TopicAdmin.class);

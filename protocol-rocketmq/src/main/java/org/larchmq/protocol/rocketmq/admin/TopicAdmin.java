@@ -100,6 +100,10 @@ public final class TopicAdmin {
         if (request.number("perm", READ_WRITE) != READ_WRITE) session.require(Permission.MANAGE, topic);
         boolean isStrict = session.may(Permission.MANAGE, topic);
         if (isStrict) checkSupported(topic, request);
+        // otherwise the refusal would ask for the permission to send, which a tool does not need
+        if (isStrict
+                && !session.may(Permission.SEND, topic)
+                && !session.broker().exists(topic)) session.require(Permission.CREATE, topic);
         if (isStrict && session.may(Permission.CREATE, topic)) chooseQueuesOfNewTopic(topic, request);
         if (!isStrict
                 || session.may(Permission.SEND, topic)

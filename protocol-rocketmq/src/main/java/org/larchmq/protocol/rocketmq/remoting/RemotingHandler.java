@@ -73,7 +73,7 @@ final class RemotingHandler implements ProtocolHandler {
         });
     }
 
-    /** Routes reveal nothing, and clients would report a refusal as a missing topic. So a login only keeps the connection open. */
+    /** Routes reveal no messages, and clients would report a refusal as a missing topic. So a login only keeps the connection open. */
     private NameServer nameServer(Command request) {
         try {
             authenticate(request);
