@@ -2488,7 +2488,7 @@ paths:
   /api/v1/subscription/pause:
     post:
       operationId: subscription.pause
-      summary: Pause delivery to the consumers of one subscription; it still collects messages.
+      summary: Pause delivery to the consumers of one named subscription; it still collects messages.
       responses:
         '200':
           description: Done.
@@ -2562,7 +2562,7 @@ paths:
   /api/v1/subscription/list:
     get:
       operationId: subscription.list
-      summary: List topic subscriptions, highest lag first.
+      summary: List topic subscriptions, highest lag first. With shards, the largest partition decides the page.
       responses:
         '200':
           description: Done.

@@ -62,6 +62,11 @@ public final class SubscriptionSettings {
         SubscriptionDefinition defined = ownership.definition(new SubscriptionName(key.client(), key.name()));
         if (!find(topic, key).isEmpty() || (defined != null && defined.topic().equals(topic))) return;
         String address = Views.address(true, topic);
+        if (key.name().isEmpty())
+            throw new ProtocolException(
+                    ErrorCode.SUBSCRIPTION_UNKNOWN,
+                    "a subscription without a name has no settings of its own; use 'larchmq destination pause' or 'set' on "
+                            + address);
         throw new ProtocolException(
                 ErrorCode.SUBSCRIPTION_UNKNOWN,
                 address + " has no " + key

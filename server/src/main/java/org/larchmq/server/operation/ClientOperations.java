@@ -87,7 +87,9 @@ public final class ClientOperations {
 
     static List<Operation> all() {
         return List.of(
-                reading("subscription list", "List topic subscriptions, highest lag first.")
+                reading(
+                                "subscription list",
+                                "List topic subscriptions, highest lag first. With shards, the largest partition decides the page.")
                         .shards(ShardPlan.totals(ORDER, ClientOperations::identity, SUBSCRIPTION))
                         .with(OF_TOPIC, NAME_SEARCH, SORT)
                         .paged()

@@ -47,7 +47,7 @@ final class SubscriptionSettings {
                         .lists(SettingView.class, SubscriptionSettings::list),
                 Operation.changing(
                                 "subscription pause",
-                                "Pause delivery to the consumers of one subscription; it still collects messages.")
+                                "Pause delivery to the consumers of one named subscription; it still collects messages.")
                         .shards(ShardPlan.METADATA)
                         .on(TOPIC, Permission.MANAGE)
                         .with(NAME, CLIENT)
