@@ -286,9 +286,8 @@ public final class Administrator {
         List<KeyView> unpublished = DeferredListing.keysOf(shard.state(), owner.destinationIn(shard.state()));
         List<KeyView> rows =
                 new ArrayList<>(unpublished.stream().skip(-after).limit(limit).toList());
-        if (unpublished.size() + after > limit)
-            return new Page<>(rows, Integer.toString(after - limit), Optional.empty());
-        Page<KeyView> page = keys.list(subscriptions, 0, limit);
+        if (rows.size() == limit) return new Page<>(rows, Integer.toString(after - limit), Optional.empty());
+        Page<KeyView> page = keys.list(subscriptions, 0, limit - rows.size());
         rows.addAll(page.items());
         return new Page<>(rows, page.next(), page.total());
     }

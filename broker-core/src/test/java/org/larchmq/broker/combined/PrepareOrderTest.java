@@ -91,6 +91,7 @@ class PrepareOrderTest {
         String next = "0";
         while (!next.isEmpty()) {
             var page = administrator.keys(new KeyOwner(false, "events", ""), Integer.parseInt(next), 2);
+            assertThat(page.items()).hasSizeLessThanOrEqualTo(2);
             page.items().forEach(row -> listed.add(row.name()));
             next = page.next();
         }
