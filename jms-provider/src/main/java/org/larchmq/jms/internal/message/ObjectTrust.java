@@ -90,6 +90,9 @@ public final class ObjectTrust {
      */
     private static final int MAX_VALUES_WITH_HASHED = 20_000;
 
+    private static final String TOO_LARGE =
+            "an object with more than " + MAX_DEPTH + " levels or " + MAX_REFERENCES + " parts";
+
     private static final String TOO_MUCH_WITH_HASHED =
             "an object with a hash table and a collection in itself, or more than " + MAX_VALUES_WITH_HASHED
                     + " values (each as often as it is referred to),";
@@ -129,7 +132,8 @@ public final class ObjectTrust {
         try {
             values = SerializedGraph.parts(serialized, HASHED_COLLECTIONS);
         } catch (IOException | RuntimeException e) {
-            throw cannotBeDeserialized(e);
+            if (!SerializedGraph.TOO_DEEP.equals(e.getMessage())) throw cannotBeDeserialized(e);
+            throw new MessageFormatException(refusal(TOO_LARGE, "*"), ClientError.UNTRUSTED_CLASS.text());
         }
         if (values <= MAX_VALUES_WITH_HASHED) return;
         throw new MessageFormatException(
@@ -163,8 +167,7 @@ public final class ObjectTrust {
                 return Status.REJECTED;
             }
             if (!trustsAll && (info.depth() > MAX_DEPTH || info.references() > MAX_REFERENCES)) {
-                refused = refusal(
-                        "an object with more than " + MAX_DEPTH + " levels or " + MAX_REFERENCES + " parts", "*");
+                refused = refusal(TOO_LARGE, "*");
                 return Status.REJECTED;
             }
             Class<?> type = info.serialClass();

@@ -24,7 +24,7 @@ final class SerializedGraph {
     private static final long ENDLESS = Long.MAX_VALUE;
 
     private static final int MAX_DEPTH = 1000;
-    private static final String TOO_DEEP = "more than " + MAX_DEPTH + " levels";
+    static final String TOO_DEEP = "more than " + MAX_DEPTH + " levels";
     private static final String COLLECTIONS = "java.util.";
 
     private final ByteBuffer in;

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.Vector;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -433,6 +434,22 @@ class BodiesTest {
             assertThat(new ObjectTrust(List.of("*")).deserialize(bytes).equals(object))
                     .isTrue();
         }
+    }
+
+    @Test
+    void anObjectThatIsTooDeepToInspectIsNotCalledCorrupt() throws Exception {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        FutureTask<?> writing = new FutureTask<>(() -> {
+            try (ObjectOutputStream out = new ObjectOutputStream(written)) {
+                out.writeObject(nested(1_100, 1));
+            }
+            return null;
+        });
+        Thread.ofPlatform().stackSize(64 << 20).start(writing);
+        writing.get();
+
+        assertThatThrownBy(() -> TRUST.deserialize(written.toByteArray()))
+                .hasMessageContaining("add * to the option trustedPackages");
     }
 
     @Test
