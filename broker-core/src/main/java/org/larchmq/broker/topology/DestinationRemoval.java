@@ -96,7 +96,8 @@ public final class DestinationRemoval {
         if (!destination.isTopic() && mayGetDeadLetters(destination.name())) {
             throw inUse(
                     destination,
-                    "it is the redelivery.deadLetterQueue or the expiry queue of other destinations; purge it instead");
+                    "it is the redelivery.deadLetterQueue or the expiry queue of other destinations; purge it instead,"
+                            + " or first change the setting that names it, which outlives a deleted destination (see 'larchmq destination settings')");
         }
     }
 
