@@ -18,8 +18,8 @@ network:
   # tlsPort: auto
 
   ## Allows remote connections without TLS, for development or a service mesh. Clients must
-  ## authenticate, except for RocketMQ's route lookups. Access tokens and STOMP, MQTT and LDAP
-  ## passwords still need TLS. Cluster ports without TLS trust every peer.
+  ## authenticate, except for RocketMQ's route lookups. Access tokens, AMQP's PLAIN, and STOMP, MQTT
+  ## and LDAP passwords still need TLS. Cluster ports without TLS trust every peer.
   # allowPlaintext: false
 
   ## Like network.allowPlaintext, but clients need not authenticate if security.anonymous is true.
@@ -278,8 +278,8 @@ limits:
   # memoryBudget: auto
 
   ## Share of the heap, after garbage collection, at which producers are refused or have to wait.
-  ## From 10 points below it, clients cannot create durable subscriptions or destinations, except
-  ## MQTT topics. The memory check warns 20 points below it.
+  ## From 10 points below it, clients cannot create durable subscriptions, wildcard patterns or
+  ## destinations, except MQTT topics. The memory check warns 20 points below it.
   # maxHeapPercent: 70
 
   ## Number of queues, topics and wildcard patterns at which clients can create no more; for MQTT

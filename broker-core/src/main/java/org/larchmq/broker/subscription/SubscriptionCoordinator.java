@@ -28,6 +28,7 @@ import org.larchmq.broker.ownership.WaitCycles;
 import org.larchmq.broker.session.Requester;
 import org.larchmq.broker.session.SelectorChange;
 import org.larchmq.broker.session.SelectorChange.Result;
+import org.larchmq.broker.settings.HeapLimit;
 import org.larchmq.broker.sharding.ClusterMetadata;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
@@ -367,7 +368,10 @@ public final class SubscriptionCoordinator {
                     again.run();
                     return;
                 }
-                report.requireClear(ErrorCode.SHARD_UNAVAILABLE, name + " cannot be created", TRY_AGAIN);
+                if (!report.isComplete())
+                    report.requireClear(ErrorCode.SHARD_UNAVAILABLE, name + " cannot be created", TRY_AGAIN);
+                if (existing == null && !isReplacing)
+                    report.requireClear(ErrorCode.LIMIT_REACHED, name + " cannot be created", HeapLimit.REMEDY);
                 authorizer.checkCreate(wanted, !report.items().isEmpty(), existing != null);
                 if (existing == null && !isReplacing) inventory.checkRoom();
                 checkNoCycle(wanted);

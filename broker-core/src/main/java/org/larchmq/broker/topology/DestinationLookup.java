@@ -52,7 +52,12 @@ public final class DestinationLookup {
     }
 
     private ShardReport topicReport(String subject) {
-        if (!subject.startsWith(WITH_PATTERNS)) return existence(true, subject);
+        if (!subject.startsWith(WITH_PATTERNS)) {
+            // only the creation of a subscription heeds this obstacle; a lookup reads the items
+            List<String> obstacles = destinations.obstaclesToNewObjects();
+            return ShardReport.ofObstacles(obstacles)
+                    .withItems(existence(true, subject).items());
+        }
         Presence presence = ofPatterns(subject.substring(WITH_PATTERNS.length()));
         return presence == Presence.ABSENT ? ShardReport.CLEAR : ShardReport.CLEAR.withItems(List.of(presence.name()));
     }

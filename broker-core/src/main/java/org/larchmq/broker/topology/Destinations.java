@@ -1,5 +1,6 @@
 package org.larchmq.broker.topology;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Journal;
@@ -236,5 +237,11 @@ public final class Destinations {
         throw new ProtocolException(
                 ErrorCode.INVALID_DESTINATION,
                 "the topic '" + name + "' is reserved for trace events; read them with 'larchmq message trace'");
+    }
+
+    /** Says why this shard takes no new objects at present; empty if it does. */
+    List<String> obstaclesToNewObjects() {
+        HeapLimit heap = settings.limits().heap();
+        return heap.hasReached(HeapLimit.Level.NEARLY_FULL) ? List.of("it has " + heap.describe()) : List.of();
     }
 }

@@ -31,6 +31,9 @@ public final class SimulatedShards {
     public final SimulatedClock clock = new SimulatedClock();
 
     final Map<String, SimulatedStandby> standbys = new TreeMap<>();
+    /** Replaces the common settings of a shard at its next start. */
+    final Map<String, BrokerSettings> ownSettings = new TreeMap<>();
+
     private final BrokerSettings settings;
     private final Map<String, SimulatedDisk> disks = new TreeMap<>();
     private final Map<String, SimulatedBroker> running = new TreeMap<>();
@@ -62,7 +65,7 @@ public final class SimulatedShards {
                         clock,
                         true,
                         false,
-                        settings,
+                        ownSettings.getOrDefault(shard, settings),
                         new SimulatedBroker.SmallLog(64 << 10, random),
                         loop -> network.attach(shard, loop)));
         if (standbys.containsKey(shard)) broker(shard).standbyOffset = 0;

@@ -60,7 +60,7 @@ public final class SettingKeys {
             SWITCH,
             false,
             "Allows remote connections without TLS, for development or a service mesh. Clients must"
-                    + " authenticate, except for RocketMQ's route lookups. Access tokens and STOMP, MQTT and LDAP"
+                    + " authenticate, except for RocketMQ's route lookups. Access tokens, AMQP's PLAIN, and STOMP, MQTT and LDAP"
                     + " passwords still need TLS. Cluster"
                     + " ports without TLS trust every peer.");
     static final SettingKey INSECURE = key(
@@ -258,7 +258,7 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             HeapLimit.DEFAULT_PERCENT,
             "Share of the heap, after garbage collection, at which producers are refused or have to wait."
-                    + " From 10 points below it, clients cannot create durable subscriptions or destinations, except"
+                    + " From 10 points below it, clients cannot create durable subscriptions, wildcard patterns or destinations, except"
                     + " MQTT topics. The memory check warns 20 points below it.");
     static final SettingKey MAX_DESTINATIONS = key(
             "limits.maxDestinations",
