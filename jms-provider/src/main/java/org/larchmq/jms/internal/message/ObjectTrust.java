@@ -103,9 +103,13 @@ public final class ObjectTrust {
 
     /** @param trustedPackages names of packages, or {@code *} for all */
     public ObjectTrust(List<String> trustedPackages) {
-        this.trustedPackages = List.copyOf(trustedPackages);
+        // people write a package as in an import statement
+        this.trustedPackages = trustedPackages.stream()
+                .map(name -> name.replaceFirst("(?<=.)\\.\\*$", ""))
+                .toList();
         trustsAll = trustedPackages.contains("*");
-        trustsCollections = trustsAll || trustedPackages.contains("java.util") || trustedPackages.contains("java");
+        trustsCollections =
+                trustsAll || this.trustedPackages.contains("java.util") || this.trustedPackages.contains("java");
     }
 
     Serializable deserialize(byte[] serialized) throws JMSException {

@@ -453,6 +453,14 @@ class BodiesTest {
     }
 
     @Test
+    void aPackageMayBeWrittenAsInAnImport() {
+        ObjectTrust trust = new ObjectTrust(List.of("java.util.concurrent.*"));
+
+        assertThat(trust.isTrusted(FutureTask.class)).isTrue();
+        assertThat(trust.isTrusted(Thread.class)).isFalse();
+    }
+
+    @Test
     void whatNoTrustAdmitsIsRefusedWithARemedy() throws Exception {
         var handler = (InvocationHandler & Serializable) (target, method, arguments) -> null;
         Object proxy = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Runnable.class}, handler);
