@@ -370,9 +370,10 @@ public final class SubscriptionCoordinator {
                 }
                 if (!report.isComplete())
                     report.requireClear(ErrorCode.SHARD_UNAVAILABLE, name + " cannot be created", TRY_AGAIN);
-                if (existing == null && !isReplacing)
+                // a new topic or pattern takes heap too, and a refusal must come before the old backlog is deleted
+                if (!isReplacing && (existing == null || !existing.topic().equals(wanted.topic())))
                     report.requireClear(ErrorCode.LIMIT_REACHED, name + " cannot be created", HeapLimit.REMEDY);
-                authorizer.checkCreate(wanted, !report.items().isEmpty(), existing != null);
+                authorizer.checkCreate(wanted, !report.items().isEmpty(), existing != null || isReplacing);
                 if (existing == null && !isReplacing) inventory.checkRoom();
                 checkNoCycle(wanted);
                 if (existing != null) {

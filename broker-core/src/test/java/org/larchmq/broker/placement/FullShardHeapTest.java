@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.HeapLimit;
+import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 
 /** Main creates durable subscriptions, but they take the heap of their topic's shard. */
@@ -32,5 +34,9 @@ class FullShardHeapTest extends ShardScenario {
 
         heap.update(60 * PERCENT);
         assertThat(define("news", "").code()).as("an existing one").isEqualTo(ErrorCode.OK);
+
+        store("b", DestinationKind.TOPIC, "news", new Draft());
+        assertThat(define("*", "").code()).as("a change to a pattern").isEqualTo(ErrorCode.LIMIT_REACHED);
+        assertThat(state("b").findSubscription(true, "", "audit").unsettled()).isOne();
     }
 }
