@@ -86,7 +86,9 @@ public final class DestinationRemoval {
             }
         }
         if (state.openTransactions().haveMessagesFor(destination.id())) {
-            throw inUse(destination, "an open transaction has sent to it; commit or roll it back first");
+            throw inUse(
+                    destination,
+                    "an open transaction has sent to it; commit or roll it back first, and for a prepared one see 'larchmq transactions list'");
         }
         if (state.halves().haveMessagesFor(destination.id())) {
             throw inUse(
@@ -97,7 +99,8 @@ public final class DestinationRemoval {
             throw inUse(
                     destination,
                     "it is the redelivery.deadLetterQueue or the expiry queue of other destinations; purge it instead,"
-                            + " or first change the setting that names it, which outlives a deleted destination (see 'larchmq destination settings')");
+                            + " or first remove its name from all settings: from those of 'larchmq destination settings', which outlive a deleted"
+                            + " destination, and with a restart from the configuration, whose default is DLQ");
         }
     }
 

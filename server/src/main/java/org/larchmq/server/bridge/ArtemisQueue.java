@@ -122,7 +122,7 @@ final class ArtemisQueue {
         return new UnsuitableQueueException(
                 queue,
                 "does not exist on Artemis",
-                "create it, or name an existing one, in an out route as 'to: queue://ADDRESS::QUEUE'");
+                "create it without auto-delete, or name an existing one, in an out route as 'to: queue://ADDRESS::QUEUE'");
     }
 
     private JMSException discards(String problem, String remedy) {
