@@ -12,6 +12,7 @@ import java.io.ObjectStreamClass;
 import java.io.Serializable;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
@@ -90,6 +91,9 @@ public final class ObjectTrust {
      */
     private static final int MAX_VALUES_WITH_HASHED = 20_000;
 
+    /** The JDK's lowest load factor is a quarter, and it rounds a table up to a power of two. */
+    private static final int MAX_BUCKETS_PER_ENTRY = 8;
+
     private static final String TOO_LARGE =
             "an object with more than " + MAX_DEPTH + " levels or " + MAX_REFERENCES + " parts";
 
@@ -113,8 +117,7 @@ public final class ObjectTrust {
     }
 
     Serializable deserialize(byte[] serialized) throws JMSException {
-        Filter filter = new Filter(serialized.length);
-        if (!trustsCollections) checkValues(serialized);
+        Filter filter = new Filter(serialized.length, trustsCollections || checkValues(serialized));
         try (Input in = new Input(serialized, filter)) {
             return (Serializable) in.readObject();
         } catch (InvalidClassException e) {
@@ -131,15 +134,15 @@ public final class ObjectTrust {
         }
     }
 
-    private static void checkValues(byte[] serialized) throws JMSException {
+    /** Returns false if the parts cannot be counted, as in a class whose writeObject does not begin with its fields. */
+    private static boolean checkValues(byte[] serialized) throws JMSException {
         long values;
         try {
             values = SerializedGraph.parts(serialized, HASHED_COLLECTIONS);
         } catch (IOException | RuntimeException e) {
-            if (!SerializedGraph.TOO_DEEP.equals(e.getMessage())) throw cannotBeDeserialized(e);
-            throw new MessageFormatException(refusal(TOO_LARGE, "*"), ClientError.UNTRUSTED_CLASS.text());
+            return false; // if it is corrupt, deserialization says so
         }
-        if (values <= MAX_VALUES_WITH_HASHED) return;
+        if (values <= MAX_VALUES_WITH_HASHED) return true;
         throw new MessageFormatException(
                 refusal(TOO_MUCH_WITH_HASHED, "java.util"), ClientError.UNTRUSTED_CLASS.text());
     }
@@ -155,15 +158,25 @@ public final class ObjectTrust {
     /** Checks the classes of one object, and remembers why it has refused one. */
     private final class Filter implements ObjectInputFilter {
         private final int bytes;
+        private final boolean allowsHashed;
         private String refused;
 
         /** @param bytes size of the serialized object, and so a bound for the elements of any array in it */
-        Filter(int bytes) {
+        Filter(int bytes, boolean allowsHashed) {
             this.bytes = bytes;
+            this.allowsHashed = allowsHashed;
         }
 
         @Override
         public Status checkInput(FilterInfo info) {
+            boolean isHashTable = info.serialClass() == Map.Entry[].class;
+            if (isHashTable
+                    && info.arrayLength() > bytes
+                    && info.arrayLength() <= (long) bytes * MAX_BUCKETS_PER_ENTRY) {
+                if (trustsCollections) return Status.ALLOWED;
+                refused = refusal("an object with a sparse hash table", "java.util");
+                return Status.REJECTED;
+            }
             if (info.arrayLength() > bytes) {
                 refused =
                         "the object is not deserialized, because one of its arrays is longer than its serialized form;"
@@ -178,6 +191,11 @@ public final class ObjectTrust {
             if (type == null) return Status.UNDECIDED;
             if (!isTrusted(type)) {
                 refused = refusal("class " + type.getName(), "its package");
+                return Status.REJECTED;
+            }
+            if (!allowsHashed && HASHED_COLLECTIONS.contains(type.getName())) {
+                refused =
+                        refusal("an object with a hash table or List.of, whose parts cannot be counted,", "java.util");
                 return Status.REJECTED;
             }
             return Status.ALLOWED;
@@ -235,7 +253,8 @@ public final class ObjectTrust {
 
         @Override
         protected Class<?> resolveProxyClass(String[] interfaces) throws ClassNotFoundException, IOException {
-            throw SerializedGraph.proxyRefusal();
+            throw new InvalidClassException(
+                    Proxy.class.getName(), "dynamic proxies are never deserialized; send the plain object instead");
         }
     }
 }

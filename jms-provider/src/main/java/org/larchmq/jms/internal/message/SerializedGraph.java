@@ -5,9 +5,7 @@ import static java.io.ObjectStreamConstants.*;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InvalidClassException;
 import java.io.StreamCorruptedException;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +22,7 @@ final class SerializedGraph {
     private static final long ENDLESS = Long.MAX_VALUE;
 
     private static final int MAX_DEPTH = 1000;
-    static final String TOO_DEEP = "more than " + MAX_DEPTH + " levels";
+    private static final String TOO_DEEP = "more than " + MAX_DEPTH + " levels";
     private static final String COLLECTIONS = "java.util.";
 
     private final ByteBuffer in;
@@ -202,18 +200,12 @@ final class SerializedGraph {
         return description;
     }
 
-    static InvalidClassException proxyRefusal() {
-        return new InvalidClassException(
-                Proxy.class.getName(), "dynamic proxies are never deserialized; send the plain object instead");
-    }
-
     private Description descriptionOrNull() throws IOException {
         byte code = in.get();
         return switch (code) {
             case TC_NULL -> null;
             case TC_REFERENCE -> (Description) handle();
             case TC_CLASSDESC -> newDescription();
-            case TC_PROXYCLASSDESC -> throw proxyRefusal();
             default -> throw corrupted("code " + code + " instead of a class");
         };
     }

@@ -9,6 +9,8 @@ import jakarta.jms.MessageFormatException;
 import jakarta.jms.MessageNotReadableException;
 import jakarta.jms.MessageNotWriteableException;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
@@ -450,6 +452,54 @@ class BodiesTest {
 
         assertThatThrownBy(() -> TRUST.deserialize(written.toByteArray()))
                 .hasMessageContaining("add * to the option trustedPackages");
+    }
+
+    /** Writes data before its fields, which the JDK reads although its specification does not define it. */
+    private static final class Versioned implements Serializable {
+        private static final long serialVersionUID = 1;
+        private Serializable value;
+
+        private void writeObject(ObjectOutputStream out) throws IOException {
+            out.writeInt(1);
+            out.defaultWriteObject();
+        }
+
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            in.readInt();
+            in.defaultReadObject();
+        }
+    }
+
+    private static byte[] serialized(Object object) throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(written)) {
+            out.writeObject(object);
+        }
+        return written.toByteArray();
+    }
+
+    @Test
+    void anObjectWhosePartsCannotBeCountedIsReadUnlessItHasAHashTable() throws Exception {
+        ObjectTrust own = new ObjectTrust(List.of("org.larchmq"));
+        Versioned object = new Versioned();
+        object.value = "text";
+        assertThat(((Versioned) own.deserialize(serialized(object))).value).isEqualTo("text");
+
+        object.value = new HashSet<>(List.of("a"));
+        assertThatThrownBy(() -> own.deserialize(serialized(object))).hasMessageContaining("add java.util");
+        assertThat(((Versioned) new ObjectTrust(List.of("org.larchmq", "java.util")).deserialize(serialized(object)))
+                        .value)
+                .isEqualTo(object.value);
+    }
+
+    @Test
+    void aSparseHashTableIsReadOnceCollectionsAreTrusted() throws Exception {
+        HashSet<String> sparse = new HashSet<>(16, 0.25f);
+        for (int i = 1_000; i < 2_100; i++) sparse.add(Integer.toString(i));
+
+        assertThatThrownBy(() -> TRUST.deserialize(serialized(sparse))).hasMessageContaining("add java.util");
+        assertThat(new ObjectTrust(List.of("java.util")).deserialize(serialized(sparse)))
+                .isEqualTo(sparse);
     }
 
     @Test
