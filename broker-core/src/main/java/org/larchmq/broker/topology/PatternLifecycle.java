@@ -50,6 +50,15 @@ public final class PatternLifecycle {
      * @throws ProtocolException LIMIT_REACHED
      */
     public Destination open(String pattern, String client, String user) {
+        return open(pattern, client, user, destinations::checkCount);
+    }
+
+    /** For a subscription that main has admitted. Refusing its pattern now would let it miss messages. */
+    Destination openAdmitted(String pattern, String client, String user) {
+        return open(pattern, client, user, () -> {});
+    }
+
+    private Destination open(String pattern, String client, String user, Runnable checkRoom) {
         Destination existing = index.find(pattern);
         if (existing != null) {
             unusedAtLastSweep.remove(existing);
@@ -59,7 +68,7 @@ public final class PatternLifecycle {
         // unused patterns count against no user's quota, so they must not fill the broker's limits
         if (++creationsSinceSweep % CREATIONS_PER_CLEANUP == 0) unused().forEach(this::delete);
         reserve(pattern, client, user);
-        destinations.checkCount();
+        checkRoom.run();
         int id = shard.state().nextId();
         shard.journal().append(new PatternCreated(id, pattern));
         scheduleSweep();

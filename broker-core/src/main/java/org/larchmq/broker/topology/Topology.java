@@ -111,10 +111,11 @@ public final class Topology {
         if (definition.isPattern()) {
             // an active subscription has been admitted, and must get its new partitions
             boolean isActive = definition.state() == SubscriptionDefinition.State.ACTIVE;
-            return patterns.open(
-                    definition.topic(),
-                    isActive ? ArrangementLimit.NO_CLIENT : definition.terms().owner(),
-                    definition.user());
+            String client =
+                    isActive ? ArrangementLimit.NO_CLIENT : definition.terms().owner();
+            return ownership.isSharded()
+                    ? patterns.openAdmitted(definition.topic(), client, definition.user())
+                    : patterns.open(definition.topic(), client, definition.user());
         }
         return destinations.openTopic(
                 definition.topic(), definition.terms().isManaged() ? Lifetime.ON_DEMAND : Lifetime.BY_SETTINGS);

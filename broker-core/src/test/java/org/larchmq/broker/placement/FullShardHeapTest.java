@@ -2,6 +2,7 @@ package org.larchmq.broker.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.HeapLimit;
@@ -15,13 +16,30 @@ import org.larchmq.message.ErrorCode;
 class FullShardHeapTest extends ShardScenario {
     private static final long PERCENT = 1 << 20;
 
-    @Test
-    void aSubscriptionIsRefusedWhileItsShardIsNearlyFull() {
-        HeapLimit heap = new HeapLimit(100 * PERCENT, HeapLimit.DEFAULT_PERCENT);
+    private final HeapLimit heap = new HeapLimit(100 * PERCENT, HeapLimit.DEFAULT_PERCENT);
+
+    @BeforeEach
+    void limitTheHeapOfB() {
         shards.ownSettings.put("b", SimulatedBroker.SETTINGS.with(BrokerSettings.Limits.DEFAULT.with(heap)));
         shards.crash("b");
         shards.start("b");
         shards.advance(1_000);
+    }
+
+    @Test
+    void anAdmittedWildcardSubscriptionGetsItsPatternOnANearlyFullShard() {
+        place("news.>", "c");
+        assertThat(define("news.*", "").code()).isEqualTo(ErrorCode.OK);
+        heap.update(60 * PERCENT);
+
+        place("news.eu", "b");
+        shards.advance(2_000);
+
+        assertThat(state("b").findSubscription(true, "", "audit")).isNotNull();
+    }
+
+    @Test
+    void aSubscriptionIsRefusedWhileItsShardIsNearlyFull() {
         place("news", "b");
 
         heap.update(60 * PERCENT);
