@@ -79,7 +79,10 @@ final class TokenType {
 
     private static void requireMark(JWTClaimsSet claims, String name) {
         Object mark = ClaimPaths.find(claims.getClaims(), name);
-        if (mark == null) throw notForAccess("it lacks the claim " + quote(name) + " (security.oidc.accessTokenClaim)");
+        if (mark == null)
+            throw notForAccess(
+                    "it lacks the claim " + quote(name) + " (security.oidc.accessTokenClaim)",
+                    "send the provider's access_token; if this is one, correct or unset that setting");
         // AD FS can copy appid into an ID token, whose audience is that same client.
         if (mark instanceof String client && claims.getAudience().contains(client))
             throw notForAccess("its audience is the client in its claim " + quote(name));

@@ -234,7 +234,8 @@ final class JobOperations {
                 : List.of();
         boolean someMayStay = request.change() != Change.COPY
                 && !request.source().retained()
-                && call.destination(call.get(QUEUE)).consumers() > 0;
+                && (call.destination(call.get(QUEUE)).consumers() > 0
+                        || call.destination(call.get(QUEUE)).unacknowledged() > 0);
         return new Outcome(
                 "Would " + Json.word(request.change()) + " " + count + where
                         + (someMayStay ? ", except those in flight to consumers" : "")
