@@ -471,7 +471,9 @@ public final class Listings {
         List<Owned> open = new ArrayList<>();
         for (Consumer each : session.consumers().all()) {
             Destination from = each.feed().subscription().destination();
-            if (!each.isClosed()) open.add(new Owned(client, each.id(), from, () -> view(session, each)));
+            // a closed one keeps its destination in use until its session settles the messages
+            if (!each.isClosed() || each.heldMessages() > 0)
+                open.add(new Owned(client, each.id(), from, () -> view(session, each)));
         }
         int id = 0;
         for (GroupMember.Subscription each : session.groups().consumers()) {

@@ -52,6 +52,20 @@ class DestinationRemovalTest {
                 .toList();
     }
 
+    @Test
+    void aClosedConsumerThatKeepsAQueueInUseIsListed() {
+        client.send(orders, message(1), code -> {});
+        assertThat(received()).containsExactly(1L);
+        client.closeConsumer(1, 1, reply -> {});
+        broker.run();
+        assertKept(deleteAsOperator(), "acknowledge their messages");
+
+        var listed = broker.shard.administrator().listings().consumers((isTopic, name) -> true, 0, "", 10);
+        broker.run();
+
+        assertThat(listed.join().items()).singleElement().asString().contains("queue://orders");
+    }
+
     /** Its transaction manager was promised that it can be committed. */
     @Test
     void aQueueToWhichAPreparedBranchSendsIsKept() {
