@@ -50,7 +50,8 @@ public final class TopicSubscriptions {
     private static final long MAX_DURABLE_SELECTOR_CHARS = 20_000_000;
 
     static final String HELD_BY_A_BRANCH =
-            "a distributed transaction has received from it; commit it or roll it back first";
+            "a distributed transaction has received from it; commit it or roll it back first. If 'larchmq transactions list'"
+                    + " does not show it, it is not prepared yet: close its connection, which has TRANSACTIONS in 'larchmq connection list'";
 
     private final BrokerSettings settings;
     private final DestinationPolicy policy;
