@@ -86,9 +86,7 @@ public final class DestinationRemoval {
             }
         }
         if (state.openTransactions().haveMessagesFor(destination.id())) {
-            throw inUse(
-                    destination,
-                    "an open transaction has sent to it; commit or roll it back first, and for a prepared one see 'larchmq transactions list'");
+            throw inUse(destination, "an open transaction has sent to it; " + TopicSubscriptions.END_THE_TRANSACTION);
         }
         if (state.halves().haveMessagesFor(destination.id())) {
             throw inUse(

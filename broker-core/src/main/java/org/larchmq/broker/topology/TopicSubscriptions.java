@@ -49,9 +49,10 @@ public final class TopicSubscriptions {
     /** Selectors of durable subscriptions take heap without a consumer too, and are in the head of each segment. */
     private static final long MAX_DURABLE_SELECTOR_CHARS = 20_000_000;
 
-    static final String HELD_BY_A_BRANCH =
-            "a distributed transaction has received from it; commit it or roll it back first. If 'larchmq transactions list'"
-                    + " does not show it, it is not prepared yet: close its connection, which has TRANSACTIONS in 'larchmq connection list'";
+    static final String END_THE_TRANSACTION =
+            "commit it or roll it back first. If 'larchmq transactions list' does not show it,"
+                    + " it is not prepared: close its connection, which has TRANSACTIONS in 'larchmq connection list'";
+    static final String HELD_BY_A_BRANCH = "a distributed transaction has received from it; " + END_THE_TRANSACTION;
 
     private final BrokerSettings settings;
     private final DestinationPolicy policy;
