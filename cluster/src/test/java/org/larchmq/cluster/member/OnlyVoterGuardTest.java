@@ -19,6 +19,7 @@ import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.upkeep.FollowerStore;
 import org.larchmq.broker.upkeep.RecoveredStore;
 import org.larchmq.cluster.disk.QuorumFile;
+import org.larchmq.cluster.quorum.Ballot;
 import org.larchmq.cluster.quorum.LogEnd;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.store.io.DiskFile;
@@ -75,10 +76,31 @@ class OnlyVoterGuardTest {
     }
 
     @Test
-    void theSettingDecidesIfTheLastChangeOfVotersIsCorrupt() {
+    void theSettingDecidesIfNothingFollowsACorruptChangeOfVoters() {
         long corrupt = append(BOTH);
         corrupt(corrupt, corrupt);
         assertRefuses(1);
+        assertTruncatesAt(corrupt, 3);
+    }
+
+    @Test
+    void aReplicaThatElectedItselfKeepsTheEntriesAfterACorruptChangeOfVoters() {
+        long corrupt = append(ALONE);
+        appendOtherEntries();
+        corrupt(corrupt, corrupt);
+        assertRefuses(3);
+
+        Ballot ballot = membership.read();
+        membership.write(ballot.withVote(ballot.epoch() + 1, new ReplicaId(OTHER.replicaId())));
+        assertTruncatesAt(corrupt, 3);
+    }
+
+    @Test
+    void aFormerLeaderThatKnowsOfAnotherVoterTruncatesAtACorruptChangeOfVoters() {
+        append(BOTH);
+        long corrupt = append(BOTH);
+        appendOtherEntries();
+        corrupt(corrupt, corrupt);
         assertTruncatesAt(corrupt, 3);
     }
 
@@ -130,6 +152,15 @@ class OnlyVoterGuardTest {
         else leading.log().abandon(new IllegalStateException("crash"));
         store.close();
         return offset;
+    }
+
+    private void appendOtherEntries() {
+        FollowerStore store = directory.open();
+        RecoveredStore leading = store.lead(); // appends the start of an epoch
+        leading.log().write();
+        leading.log().force();
+        Directory.proveFlushed(leading.log().replica());
+        store.close();
     }
 
     private void corrupt(long entry, long lastChangeOfVoters) {
