@@ -39,7 +39,8 @@ final class UnconsumedSearch {
     private final Feeds feeds;
     private final DestinationPolicy policy;
     private final Map<Destination, Discards> discards = new WeakHashMap<>();
-    private final Set<Destination> reportedQueues = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<Destination> unreadQueues = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<Destination> unusedQueues = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** @param sinceNanos when a walk first saw this number */
     private record Discards(long messages, long sinceNanos) {}
@@ -61,6 +62,7 @@ final class UnconsumedSearch {
             for (Subscription each : destination.subscriptions()) reviewScans(feeds.find(each));
             if (!destination.isTopic()) return;
             warnOfUnreadQueue(destination);
+            warnOfUnusedQueue(destination);
             if (discardsForQueue(destination) && discardingTopic.isEmpty()) discardingTopic = destination.name();
             for (Subscription each : destination.subscriptions()) {
                 Feed feed = feeds.find(each);
@@ -166,10 +168,22 @@ final class UnconsumedSearch {
         Traffic traffic = queue == null ? null : queue.traffic();
         if (queue == null || traffic == null || traffic.of(Event.IN) == 0 || traffic.of(Event.OUT) > 0) return;
         if (queue.onlySubscription().unsettled() == 0 || feeds.consumers(queue.onlySubscription()) > 0) return;
-        if (topic.subscriptions().stream().anyMatch(each -> feeds.consumers(each) > 0) && reportedQueues.add(queue))
+        if (topic.subscriptions().stream().anyMatch(each -> feeds.consumers(each) > 0) && unreadQueues.add(queue))
             LOG.warn(
                     "LMQ297 Messages wait in {}, which has no consumer, while consumers wait on {}."
                             + " Remedy: send to the topic, or consume from the queue",
+                    queue,
+                    topic);
+    }
+
+    /** Like {@link #discardsForQueue}, if others get the topic's messages. The queue's producer may only be late, so this warns once. */
+    private void warnOfUnusedQueue(Destination topic) {
+        Destination queue = topic.counted(Event.IN) == 0 ? null : shard.state().find(false, topic.name());
+        if (queue == null || !queue.lanes().isEmpty() || feeds.consumers(queue.onlySubscription()) == 0) return;
+        if (!discardsAll(topic) && unusedQueues.add(queue))
+            LOG.warn(
+                    "LMQ298 Consumers wait on {}, which has never had a message, while messages are sent to {}."
+                            + " Remedy: consume from the topic, or send to the queue",
                     queue,
                     topic);
     }

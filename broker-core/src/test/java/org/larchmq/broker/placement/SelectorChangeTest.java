@@ -99,6 +99,33 @@ class SelectorChangeTest {
         }
 
         @Test
+        void aQueuesConsumersThatMissWhatATopicsSubscribersGetAreReportedOnce() throws ClassNotFoundException {
+            try (var log = new CapturedLog(Class.forName("org.larchmq.broker.query.UnconsumedSearch"))) {
+                create(PAID);
+                consume(home, "orders");
+                findings();
+                assertThat(log.lines()).isEmpty();
+
+                publish("paid");
+                findings();
+                findings();
+                assertThat(log.lines()).singleElement().asString().contains("LMQ298", "queue 'orders'");
+            }
+        }
+
+        @Test
+        void aQueueAndATopicOfOneNameThatBothHaveMessagesAreNotReported() throws ClassNotFoundException {
+            try (var log = new CapturedLog(Class.forName("org.larchmq.broker.query.UnconsumedSearch"))) {
+                create(PAID);
+                consume(home, "orders");
+                store(home, QUEUE, "orders", new Draft());
+                publish("paid");
+                findings();
+                assertThat(log.lines()).isEmpty();
+            }
+        }
+
+        @Test
         void aTopicThatDiscardsWhatAQueuesConsumersWaitForIsReported() {
             publish("paid");
             assertThat(findings().discardingTopic()).isEmpty();
