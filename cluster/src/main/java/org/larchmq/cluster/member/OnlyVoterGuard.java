@@ -17,7 +17,7 @@ import org.larchmq.store.log.LogLoss;
 /**
  * Keeps the only voter of a shard from truncating its log at corruption: no leader can be elected from which it could fetch
  * the entries again. If the corruption hides who votes, a replica keeps the valid entries after it when it last voted for
- * itself and knows of no other voter.
+ * itself, as an only voter always has.
  *
  * @param configuredReplicas with 1, a replica that cannot tell who votes never truncates
  */
@@ -42,9 +42,8 @@ record OnlyVoterGuard(QuorumFile membership, int configuredReplicas, Path direct
                         "This replica is the only voter of its shard, so it cannot fetch the entries from another one");
             return;
         }
-        boolean seemsAlone =
-                membership.identity().replica().equals(ballot.votedFor()) && (last == null || namesOnlySelf(last));
-        if (configuredReplicas == 1 || (seemsAlone && valid.lastOffset >= confirmedChangeEnd))
+        boolean electedItself = membership.identity().replica().equals(ballot.votedFor());
+        if (configuredReplicas == 1 || (electedItself && valid.lastOffset >= confirmedChangeEnd))
             throw refusal(
                     loss, "The list of voters is corrupt too, and this replica may be the only voter of its shard");
     }
@@ -59,11 +58,12 @@ record OnlyVoterGuard(QuorumFile membership, int configuredReplicas, Path direct
 
     private CannotJoin refusal(LogLoss loss, String reason) {
         return new CannotJoin(loss.finding() + ". " + reason
-                + "; its log was not truncated. Remedy: put intact segment files back, or restore a backup. Or discard"
+                + "; its log was not truncated. Remedy: if another broker has the log, start this one with an empty data"
+                + " directory and --seed, and run the 'larchmq cluster replace' command that 'larchmq cluster status' prints."
+                + " Otherwise put intact segment files back, or restore a backup. Or discard"
                 + " only the corrupt ranges, which 'larchmq verify' lists: run 'larchmq repair --accept-loss --data "
                 + directory + "' and then 'larchmq cluster recover --accept-loss --data " + directory
-                + "'. If another broker has the log, start this one with an empty data directory and --seed instead, and"
-                + " run 'larchmq cluster replace'. See docs/operate/disaster-recovery.md");
+                + "'. See docs/operate/disaster-recovery.md");
     }
 
     /** What the entries that recovery has not applied add to the state. */

@@ -96,12 +96,12 @@ class OnlyVoterGuardTest {
     }
 
     @Test
-    void aFormerLeaderThatKnowsOfAnotherVoterTruncatesAtACorruptChangeOfVoters() {
+    void anEarlierVoterDoesNotCountIfItsRemovalIsCorrupt() {
         append(BOTH);
-        long corrupt = append(BOTH);
+        long corrupt = append(ALONE);
         appendOtherEntries();
         corrupt(corrupt, corrupt);
-        assertTruncatesAt(corrupt, 3);
+        assertRefuses(3);
     }
 
     @Test
