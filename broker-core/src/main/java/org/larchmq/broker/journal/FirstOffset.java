@@ -12,6 +12,24 @@ public record FirstOffset(int destinationId, int priority, long queueOffset) {
 
     public static final int BYTES = 13;
 
+    /**
+     * In a commit's list, says where the consecutive offsets of a destination and priority end. It has the complement of the
+     * destination's ID, so that a broker that does not know it finds no destination, and ignores it.
+     */
+    public static FirstOffset end(int destinationId, int priority, long endOffset) {
+        return new FirstOffset(~destinationId, priority, endOffset);
+    }
+
+    /** Whether {@link #end} has made it. */
+    public boolean isEnd() {
+        return destinationId < 0;
+    }
+
+    /** The destination of an {@link #end}. */
+    public int endedDestinationId() {
+        return ~destinationId;
+    }
+
     static void encode(List<FirstOffset> places, ByteWriter out) {
         out.putInt(places.size());
         for (FirstOffset place : places) {

@@ -185,7 +185,7 @@ public final class Journal {
      * Whether the entries that end a transaction, or prepare it, can hold what it did. To be asked before the first of them
      * is written.
      *
-     * @param destinations destinations and priorities that its messages go to
+     * @param destinations how many {@link FirstOffset}s its commit lists, at most
      */
     public boolean fitsOneEntry(int destinations, AckList acknowledged) {
         long bytes = ENDING_BYTES + (long) destinations * FirstOffset.BYTES + acknowledged.encodedBytes();

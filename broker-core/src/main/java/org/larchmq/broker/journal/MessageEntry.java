@@ -17,12 +17,15 @@ public sealed interface MessageEntry extends Entry {
     long IN_TRANSACTION = -1;
     /** In place of a queueOffset: the message gets one when its delivery time has come, see {@link ScheduleEntry}. */
     long DELAYED = -2;
+    /** Like {@link #IN_TRANSACTION}, for the first message of its transaction. Each later one has 1 less. */
+    long FIRST_IN_TRANSACTION = -3;
 
     EntryKind MESSAGE_STORED = new EntryKind(
             1,
             "MESSAGE_STORED",
-            "destinationId 4, flags 1 (1 volatile, 2 publisher), transactionId 8 (0 none), queueOffset 8 (-1 in a"
-                    + " transaction, -2 when its delivery time had not come, in a transaction or not); with flag 2:"
+            "destinationId 4, flags 1 (1 volatile, 2 publisher), transactionId 8 (0 none), queueOffset 8 (-2 when its"
+                    + " delivery time had not come; otherwise in a transaction -3 minus the number of its earlier messages,"
+                    + " or -1 if that is not recorded); with flag 2:"
                     + " publisher name (client id of the sender, or a name of its connection that begins with a zero"
                     + " byte; there when a subscription of the topic leaves out what its own client publishes, and in"
                     + " transactions); with flag 64 (feature level 2) its fan-out to wildcard patterns: length 2, topic name, "
@@ -78,7 +81,8 @@ public sealed interface MessageEntry extends Entry {
          *
          * @param transactionId 0 for none
          * @param queueOffset   its place in the queue, so that a damaged entry before it moves nothing; {@link
-         *                      #IN_TRANSACTION}, or {@link #DELAYED} when its delivery time had not come, transaction or not
+         *                      #FIRST_IN_TRANSACTION} or less, {@link #IN_TRANSACTION}, or {@link #DELAYED} when its delivery
+         *                      time had not come, transaction or not
          * @param isVolatile    a non-persistent message that did not fit in memory: lost by an unclean stop
          * @param publisher     null when no subscription asks who published
          */
@@ -143,7 +147,7 @@ public sealed interface MessageEntry extends Entry {
             return transactionId;
         }
 
-        /** Its place in the queue, {@link #IN_TRANSACTION} or {@link #DELAYED}. */
+        /** Its place in the queue, or one of the negative values that {@link #set} names. */
         public long queueOffset() {
             return queueOffset;
         }

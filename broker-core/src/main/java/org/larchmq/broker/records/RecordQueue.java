@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
-import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
@@ -121,7 +120,7 @@ final class RecordQueue {
 
     /** The record joins the queue when its transaction commits. */
     void stage(long transactionId, String key, byte[] value) {
-        append(transactionId, MessageEntry.IN_TRANSACTION, key, value);
+        append(transactionId, shard.state().openTransactions().nextPosition(transactionId), key, value);
     }
 
     private int queueId() {

@@ -174,7 +174,9 @@ public final class MessageWriter {
 
     /** @param isOfHalf whether it was admitted before, and is durable whatever its delivery mode */
     void stage(String publisher, long transactionId, int destination, MessageRef message, boolean isOfHalf) {
-        long place = isDelayed(message) ? MessageEntry.DELAYED : MessageEntry.IN_TRANSACTION;
+        long place = isDelayed(message)
+                ? MessageEntry.DELAYED
+                : state.openTransactions().nextPosition(transactionId);
         Destination target = state.destination(destination);
         Fingerprint id = idOf(target, message);
         stored.set(

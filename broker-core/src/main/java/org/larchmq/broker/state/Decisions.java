@@ -1,6 +1,5 @@
 package org.larchmq.broker.state;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.larchmq.broker.journal.BranchEntry;
@@ -118,23 +117,7 @@ final class Decisions {
 
     /** Where the staged messages of a transaction go when it commits now. */
     List<FirstOffset> placesOf(long transactionId) {
-        OffsetPlan plan = publisher.planOffsets();
-        List<FirstOffset> places = new ArrayList<>(1);
-        long lastLane = -1;
-        for (StagedMessage message : open.of(transactionId)) {
-            long lane = Queues.idOf(message.destinationId(), message.priority());
-            if (lane == lastLane || message.deliverAtMillis() != 0) continue;
-            lastLane = lane;
-            addFirstOffset(plan, message.destinationId(), message.priority(), places);
-            for (Destination pattern : plan.patternsOf(message.destinationId()))
-                addFirstOffset(plan, pattern.id(), message.priority(), places);
-        }
-        return places;
-    }
-
-    private static void addFirstOffset(OffsetPlan plan, int destinationId, int priority, List<FirstOffset> places) {
-        if (!plan.hasTaken(destinationId, priority))
-            places.add(new FirstOffset(destinationId, priority, plan.next(destinationId, priority)));
+        return publisher.planOffsets().takeAll(open.of(transactionId));
     }
 
     private void forget(BranchForgotten forgotten) {

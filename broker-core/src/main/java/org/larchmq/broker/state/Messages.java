@@ -64,7 +64,7 @@ final class Messages {
         }
         message.fingerprint = stored.fingerprint(hasher);
         if (stored.transactionId() != 0) {
-            open.add(stored.transactionId(), message.staged());
+            open.add(stored.transactionId(), message.staged(), stored.queueOffset());
             return;
         }
         if (content.isTracked()) duplicates.stored(physicalOffset, content.producerId(), content.sequence());

@@ -130,6 +130,7 @@ final class NewMessage {
                 deliverAtMillis == 0 ? 0 : producerId,
                 deliverAtMillis == 0 ? 0 : sequence,
                 fingerprint,
-                timer);
+                timer,
+                0);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.journal.DestinationFingerprint;
+import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.state.StagedMessages.Piece;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -48,6 +49,12 @@ public final class OpenTransactions implements StatePart {
         open.computeIfAbsent(transactionId, StagedMessages::new).add(message);
     }
 
+    /** @param position what {@link #nextPosition} gave the leader, which tells whether a repair has discarded earlier messages */
+    void add(long transactionId, StagedMessage message, long position) {
+        long lost = nextPosition(transactionId) - position;
+        add(transactionId, lost > 0 ? message.afterLost((int) lost) : message);
+    }
+
     /** The transaction ends, or becomes a prepared branch. @return what was staged for it, perhaps nothing */
     List<StagedMessage> remove(long transactionId) {
         List<StagedMessage> staged = open.remove(transactionId);
@@ -81,6 +88,12 @@ public final class OpenTransactions implements StatePart {
     }
 
     // ---- looking
+
+    /** What the entry of a transaction's next message has in place of a queueOffset. */
+    public long nextPosition(long transactionId) {
+        StagedMessages staged = open.get(transactionId);
+        return MessageEntry.FIRST_IN_TRANSACTION - (staged == null ? 0 : staged.size() + staged.lost());
+    }
 
     /** What is staged for an open transaction or a prepared branch; empty when there is none of this number. */
     List<StagedMessage> of(long transactionId) {

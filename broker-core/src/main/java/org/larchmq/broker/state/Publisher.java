@@ -61,7 +61,27 @@ final class Publisher {
     void publish(List<StagedMessage> staged, List<FirstOffset> firstOffsets) {
         queues.fillUpTo(firstOffsets);
         NewMessage message = new NewMessage();
-        for (int i = 0; i < staged.size(); i++) publish(message.set(staged.get(i)), Queues.NEXT, null);
+        for (int i = 0; i < staged.size(); i++) {
+            StagedMessage next = staged.get(i);
+            if (next.lostBefore() > 0) skipLost(next.lostBefore(), staged.subList(i, staged.size()), firstOffsets);
+            publish(message.set(next), Queues.NEXT, null);
+        }
+    }
+
+    /**
+     * Leaves the offsets of discarded messages empty, so that acknowledgements still name the right messages. The discarded ones
+     * went where the commit has more offsets than the remaining messages need.
+     */
+    private void skipLost(int lost, List<StagedMessage> remaining, List<FirstOffset> assigned) {
+        OffsetPlan needed = planOffsets();
+        needed.takeAll(remaining);
+        for (FirstOffset end : assigned) {
+            if (!end.isEnd()) continue;
+            int destinationId = end.endedDestinationId();
+            long spare = end.queueOffset() - needed.end(destinationId, end.priority());
+            long resumeAt = queues.nextPlace(destinationId, end.priority()) + Math.min(spare, lost);
+            queues.fillUpTo(List.of(new FirstOffset(destinationId, end.priority(), resumeAt)));
+        }
     }
 
     /** Publishes scheduled messages whose delivery time has come. */

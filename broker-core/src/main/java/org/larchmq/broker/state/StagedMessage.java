@@ -17,6 +17,7 @@ import org.larchmq.message.ByteWriter;
  * @param sequence        the producer's number of the message, when it is delayed; otherwise 0
  * @param fingerprint     its deduplication id; null for none
  * @param timer           what its commit does to the timers of its destination; null for nothing
+ * @param lostBefore      how many messages of its transaction a repair has discarded directly before it
  */
 record StagedMessage(
         int destinationId,
@@ -31,9 +32,11 @@ record StagedMessage(
         long producerId,
         long sequence,
         Fingerprint fingerprint,
-        TimerChange timer) {
+        TimerChange timer,
+        int lostBefore) {
     static final int FEWEST_BYTES = 34;
     static final int VOLATILE = 1, MAY_EXPIRE = 2, HAS_FINGERPRINT = 4, SETS_TIMER = 8, CANCELS_TIMER = 16;
+    static final int FOLLOWS_LOST = 32;
 
     StagedMessage(
             int destinationId,
@@ -60,20 +63,25 @@ record StagedMessage(
                 producerId,
                 sequence,
                 null,
-                null);
+                null,
+                0);
     }
 
     /** @param id null for none */
     StagedMessage with(Fingerprint id) {
-        return id == null ? this : copy(destinationId, id);
+        return id == null ? this : copy(destinationId, id, lostBefore);
     }
 
     /** A duplicate, which the commit leaves out. */
     StagedMessage dropped() {
-        return copy(DeduplicationEntry.NOWHERE, null);
+        return copy(DeduplicationEntry.NOWHERE, null, lostBefore);
     }
 
-    private StagedMessage copy(int destination, Fingerprint id) {
+    StagedMessage afterLost(int messages) {
+        return copy(destinationId, fingerprint, messages);
+    }
+
+    private StagedMessage copy(int destination, Fingerprint id, int lost) {
         return new StagedMessage(
                 destination,
                 priority,
@@ -87,7 +95,8 @@ record StagedMessage(
                 producerId,
                 sequence,
                 id,
-                timer);
+                timer,
+                lost);
     }
 
     int flags() {
@@ -95,6 +104,7 @@ record StagedMessage(
         return (isVolatile ? VOLATILE : 0)
                 | (mayExpire ? MAY_EXPIRE : 0)
                 | (fingerprint != null ? HAS_FINGERPRINT : 0)
+                | (lostBefore > 0 ? FOLLOWS_LOST : 0)
                 | timerFlag;
     }
 
@@ -121,7 +131,8 @@ record StagedMessage(
                 producerId,
                 sequence,
                 fingerprint,
-                timer);
+                timer,
+                lostBefore);
     }
 
     static void writeAll(List<StagedMessage> staged, ByteWriter out) {
@@ -136,6 +147,7 @@ record StagedMessage(
         if (deliverAtMillis != 0) out.putLong(producerId).putLong(sequence);
         if (fingerprint != null) fingerprint.encode(out);
         if (timer != null) timer.key().encode(out);
+        if (lostBefore > 0) out.putInt(lostBefore);
     }
 
     static void readAll(ByteReader in, List<StagedMessage> into) {
@@ -168,6 +180,7 @@ record StagedMessage(
                 producerId,
                 sequence,
                 (flags & HAS_FINGERPRINT) == 0 ? null : Fingerprint.decode(in),
-                hasTimer(flags) ? timer(flags, Fingerprint.decode(in)) : null);
+                hasTimer(flags) ? timer(flags, Fingerprint.decode(in)) : null,
+                (flags & FOLLOWS_LOST) == 0 ? 0 : in.getInt());
     }
 }

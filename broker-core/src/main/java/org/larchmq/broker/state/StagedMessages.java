@@ -21,7 +21,8 @@ import org.larchmq.message.ByteWriter;
  * <pre>
  * piece: transactionId 8, messages 4, per message: destinationId 4, priority 1, flags 1 (1 volatile, 2 may expire),
  *        physicalOffset 8, entryBytes 4, tagHash 4, keyHash 4, deliverAt 8 (0 with the commit), with a deliverAt also:
- *        producerId 8, sequence 8; with flag 4 also: fingerprint 16; with flag 8 (timer) or 16 (cancel) also: that of the key 16
+ *        producerId 8, sequence 8; with flag 4 also: fingerprint 16; with flag 8 (timer) or 16 (cancel) also: that of the key 16;
+ *        with flag 32 also: lostBefore 4
  * </pre>
  */
 final class StagedMessages extends AbstractList<StagedMessage> implements RandomAccess {
@@ -32,6 +33,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
     private StagedRows rows = new StagedRows();
     private int decoded;
     private int size;
+    private int lost;
     private boolean hasFingerprints;
     private boolean hasTimers;
     private Set<Integer> destinationIds; // null until it is needed
@@ -71,6 +73,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
         if (destinationIds != null) destinationIds.add(message.destinationId());
         pieces.set(last, null);
         size++;
+        lost += message.lostBefore();
         return true;
     }
 
@@ -98,6 +101,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
         destinationIds = null;
         rows = new StagedRows();
         size = 0;
+        lost = 0;
     }
 
     /** The sweep for unused destinations asks this for each of them, so only the first call reads the messages. */
@@ -105,6 +109,11 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
         if (destinationIds == null)
             destinationIds = stream().map(StagedMessage::destinationId).collect(Collectors.toCollection(HashSet::new));
         return destinationIds.contains(destinationId);
+    }
+
+    /** The number of messages before the last one that a repair has discarded. */
+    int lost() {
+        return lost;
     }
 
     /** False if no message has a deduplication id. */

@@ -23,6 +23,7 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
     private long[] delays; // null until a message is delayed
     private long[] fingerprints; // two words each; null until a message has one
     private long[] timerKeys; // likewise
+    private int[] lostBefore; // null until a message follows lost ones
     private int size;
 
     @Override
@@ -52,7 +53,8 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
                 StagedMessage.hasTimer((int) rows[row + 3])
                         ? StagedMessage.timer(
                                 (int) rows[row + 3], new Fingerprint(timerKeys[2 * index], timerKeys[2 * index + 1]))
-                        : null);
+                        : null,
+                (rows[row + 3] & StagedMessage.FOLLOWS_LOST) == 0 ? 0 : lostBefore[index]);
     }
 
     @Override
@@ -99,6 +101,10 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
             timerKeys[2 * index] = message.timer().key().high();
             timerKeys[2 * index + 1] = message.timer().key().low();
         }
+        if (message.lostBefore() > 0) {
+            if (lostBefore == null) lostBefore = new int[capacity()];
+            lostBefore[index] = message.lostBefore();
+        }
         if (delays == null && message.deliverAtMillis() == 0) return;
         if (delays == null) delays = new long[capacity() * DELAY_WORDS];
         int delay = index * DELAY_WORDS;
@@ -115,6 +121,7 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
         rows = Arrays.copyOf(rows, messages * ROW_WORDS);
         if (fingerprints != null) fingerprints = Arrays.copyOf(fingerprints, 2 * messages);
         if (timerKeys != null) timerKeys = Arrays.copyOf(timerKeys, 2 * messages);
+        if (lostBefore != null) lostBefore = Arrays.copyOf(lostBefore, messages);
         if (delays != null) delays = Arrays.copyOf(delays, messages * DELAY_WORDS);
     }
 

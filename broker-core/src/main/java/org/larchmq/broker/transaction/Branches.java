@@ -225,7 +225,7 @@ public final class Branches {
         AckList acknowledged = branch.holdings.logged();
         if (journal.fitsOneEntry(branch.staged.messages(), acknowledged)) return true;
         int destinations = state.openTransactions().destinationsOf(branch.staged.logId(room.numbers));
-        return journal.fitsOneEntry(destinations, acknowledged);
+        return journal.fitsOneEntry(2 * destinations, acknowledged); // a first offset and an end each
     }
 
     // ---- ends

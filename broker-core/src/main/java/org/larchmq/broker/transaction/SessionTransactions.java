@@ -283,7 +283,8 @@ public final class SessionTransactions {
         if (journal.fitsOneEntry(count, settling.logged())) return true;
         Set<Long> places = new HashSet<>();
         messages.forEach((number, message) -> places.add(laneOf(number, message)));
-        return journal.fitsOneEntry(places.size() + state.openTransactions().destinationsOf(logId), settling.logged());
+        int lanes = places.size() + state.openTransactions().destinationsOf(logId);
+        return journal.fitsOneEntry(2 * lanes, settling.logged()); // a first offset and an end each
     }
 
     private static long laneOf(int destination, MessageRef message) {
