@@ -2,6 +2,7 @@ package org.larchmq.broker;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -391,6 +392,14 @@ public final class Broker implements AutoCloseable {
      */
     public CompletableFuture<String> removed() {
         return removed;
+    }
+
+    /** Makes a standalone broker that nothing monitors warn of consumers and producers that miss each other. */
+    public void warnOfMismatchesEvery(Duration period) {
+        runtime.shard().administrator().submit(administrator -> {
+            administrator.takeCensusEvery(period.toMillis());
+            return CompletableFuture.completedFuture(null);
+        });
     }
 
     /** Counts what the broker has now. Not for the broker's own threads. */

@@ -3,6 +3,7 @@ package org.larchmq.embedded;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -153,6 +154,7 @@ public final class EmbeddedLarchMQ implements AutoCloseable {
             try {
                 BrokerSettings chosen = settingsFor(directory == null ? Path.of("in-memory") : directory);
                 Broker started = directory == null ? Broker.startInMemory(chosen, capacityBytes) : Broker.start(chosen);
+                started.warnOfMismatchesEvery(Duration.ofSeconds(2));
                 return new EmbeddedLarchMQ(started, chosen);
             } catch (BrokerStartException e) {
                 throw new IllegalStateException("the embedded broker could not start: " + e.getMessage(), e);

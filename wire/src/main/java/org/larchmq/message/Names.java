@@ -78,8 +78,13 @@ public final class Names {
         if (name.startsWith(isTopic ? "queue://" : "topic://")) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
-                    "'%s' is not a %s; remove the prefix, or write '%s' for a %s with exactly this name"
-                            .formatted(name, kind, prefix + name, kind));
+                    "'%s' is not a %s; open it as a %s, remove the prefix, or write '%s' for a %s with exactly this name"
+                            .formatted(
+                                    name,
+                                    kind,
+                                    isTopic ? "queue" : "topic (in Spring, with @TopicListener)",
+                                    prefix + name,
+                                    kind));
         }
         return name.startsWith(prefix) ? name.substring(prefix.length()) : name;
     }

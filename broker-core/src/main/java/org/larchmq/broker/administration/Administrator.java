@@ -202,6 +202,11 @@ public final class Administrator {
         return rooms.seeks().seek(request);
     }
 
+    /** Takes the census from now on, for the warnings that it logs. A broker whose figures are polled does not need this. */
+    public void takeCensusEvery(long periodMillis) {
+        shard.cycle().runLater(periodMillis, () -> census.backlog().thenRun(() -> takeCensusEvery(periodMillis)));
+    }
+
     public CompletableFuture<Figures> figures() {
         ShardState state = shard.state();
         CommitLog log = shard.log();

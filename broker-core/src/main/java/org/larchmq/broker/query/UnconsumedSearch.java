@@ -155,7 +155,7 @@ final class UnconsumedSearch {
         if (!wasRecent)
             LOG.warn(
                     "LMQ284 Every message sent to {} is discarded, because it has no subscription, while consumers wait on {}."
-                            + " Remedy: consume from the topic, or send to the queue",
+                            + " Remedy: consume from the topic (in Spring, with @TopicListener), or send to the queue",
                     topic,
                     queue);
         return true;
@@ -183,7 +183,7 @@ final class UnconsumedSearch {
         if (!discardsAll(topic) && unusedQueues.add(queue))
             LOG.warn(
                     "LMQ298 Consumers wait on {}, which has never had a message, while messages are sent to {}."
-                            + " Remedy: consume from the topic, or send to the queue",
+                            + " Remedy: consume from the topic (in Spring, with @TopicListener), or send to the queue",
                     queue,
                     topic);
     }
