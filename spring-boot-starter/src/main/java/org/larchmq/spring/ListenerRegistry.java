@@ -9,6 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -25,6 +27,8 @@ import org.springframework.jms.listener.SessionAwareMessageListener;
 /** Applies the starter's annotations to the container of each listener, whichever factory has created it. */
 @NullMarked
 class ListenerRegistry extends JmsListenerEndpointRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerRegistry.class);
+
     private final TopicSubscriptions subscriptions;
     private final UnaryOperator<String> placeholders;
     private final Map<Identity, SharedConnectionFactory> shared = new ConcurrentHashMap<>();
@@ -65,7 +69,17 @@ class ListenerRegistry extends JmsListenerEndpointRegistry {
         if (endpoint instanceof MethodJmsListenerEndpoint method) configure(container, method);
         else ListenerFailureRecorder.wrapListener(container);
         if (endpoint instanceof AbstractJmsListenerEndpoint named) TopicSubscriptions.warnIfIgnored(named, container);
+        warnIfFailuresAreLost(container);
         return created;
+    }
+
+    /** A polling container acknowledges in {@code receive}, before its listener runs. */
+    private static void warnIfFailuresAreLost(AbstractMessageListenerContainer container) {
+        if (container instanceof DefaultMessageListenerContainer && !ListenerAnnotations.redeliversFailures(container))
+            LOG.warn(
+                    "LMQ671 The listener of '{}' {}",
+                    container.getDestinationName(),
+                    ListenerAnnotations.ACKNOWLEDGES_FIRST);
     }
 
     /**

@@ -417,4 +417,14 @@ class TopicListenerTest {
                         .containsOnlyOnce("LMQ660")
                         .contains(problem, "@TopicListener(topic = \"orders\", subscription = \"warehouse\")"));
     }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void listenerThatLosesFailedMessagesIsWarnedOf(boolean isTransacted, boolean isWarnedOf, CapturedOutput output) {
+        application()
+                .withBean(Configured.class, seen)
+                .withPropertyValues("spring.jms.listener.session.transacted=" + isTransacted)
+                .run(context -> assertThat(output.getAll().contains("LMQ671 The listener of 'orders'"))
+                        .isEqualTo(isWarnedOf));
+    }
 }

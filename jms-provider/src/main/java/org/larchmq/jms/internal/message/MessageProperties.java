@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.message.ByteReader;
@@ -15,6 +16,8 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Echoes;
 import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.Values;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The properties of one message: names, values, and whether they may be changed (specification 3.5). */
 final class MessageProperties {
@@ -26,6 +29,9 @@ final class MessageProperties {
             Set.of("NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "ESCAPE");
 
     private static final int MAX_COUNT = 0xFFFF;
+    private static final Logger LOG = LoggerFactory.getLogger(MessageProperties.class);
+    private static final int MAX_LOGGED_NAMES = 20;
+    private static final Set<String> LOGGED_NAMES = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Object> values = new LinkedHashMap<>();
     private boolean readOnly;
@@ -137,8 +143,13 @@ final class MessageProperties {
     }
 
     private static IllegalArgumentException notAnIdentifier(String name, int at) {
-        return new IllegalArgumentException("property name '" + name + "' is not an identifier: '" + name.charAt(at)
-                + "' at character " + (at + 1) + "; rename it, or set the client option names=activemq");
+        String problem = "property name '" + name + "' is not an identifier: '" + name.charAt(at) + "' at character "
+                + (at + 1) + "; rename it, or set the client option names=activemq";
+        if (LOGGED_NAMES.size() < MAX_LOGGED_NAMES && LOGGED_NAMES.add(name))
+            LOG.warn(
+                    "LMQ668 A property is not set, and Spring's header mapper sends the message without it: {}",
+                    problem);
+        return new IllegalArgumentException(problem);
     }
 
     void encode(ByteWriter out) {
