@@ -26,7 +26,8 @@ import org.springframework.util.ClassUtils;
 @NullMarked
 final class ListenerAnnotations implements BeanPostProcessor {
     static final String ACKNOWLEDGES_FIRST = "would lose a message when it fails, because its container acknowledges"
-            + " automatically. Set spring.jms.listener.session.transacted=true, or sessionTransacted in your container factory.";
+            + " automatically. In a container factory of your own, call setSessionTransacted(true); for Boot's, set"
+            + " spring.jms.listener.session.transacted=true.";
 
     private static final List<Class<? extends Annotation>> CHECKED = List.of(TopicListener.class, Batched.class);
 

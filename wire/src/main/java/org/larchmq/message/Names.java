@@ -78,13 +78,13 @@ public final class Names {
         if (name.startsWith(isTopic ? "queue://" : "topic://")) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
-                    "'%s' is not a %s; open it as a %s, remove the prefix, or write '%s' for a %s with exactly this name"
+                    ("'%1$s' is not a %2$s; open it as a %3$s. If you mean a %2$s, remove the prefix,"
+                                    + " or write '%4$s' for one with exactly this name")
                             .formatted(
                                     name,
                                     kind,
                                     isTopic ? "queue" : "topic (in Spring, with @TopicListener)",
-                                    prefix + name,
-                                    kind));
+                                    prefix + name));
         }
         return name.startsWith(prefix) ? name.substring(prefix.length()) : name;
     }
