@@ -28,12 +28,15 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.queue.Row;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Settles waiting messages whose entries {@code larchmq repair} has given up. A checkpoint still has their rows; since they can
  * neither be delivered nor moved, they would keep the log from there on for ever. Works in steps. Shard thread only.
  */
 public final class GivenUpMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(GivenUpMessages.class);
     private static final int ROWS_PER_STEP = 2048;
     private static final long AGAIN_WHEN_FULL_MILLIS = 10_000;
     private static final long WATCH_BRANCHES_MILLIS = 1_000;
@@ -61,6 +64,11 @@ public final class GivenUpMessages {
      * transaction manager may decide a prepared branch, so its messages are looked for after the decision.
      */
     public void settle() {
+        LOG.warn(
+                "LMQ133 The log contains {} ranges that repair has discarded. A restored backup, a new replica or a rebuilt"
+                        + " catalog can lack intact messages that depend on them, although this broker still has those"
+                        + " messages. Remedy: let the consumers finish the present backlog, or save it now with 'larchmq export'",
+                holes.size());
         watched.addAll(branchesWithMessages());
         attempt(() -> giveUp(damagedHalves()));
     }

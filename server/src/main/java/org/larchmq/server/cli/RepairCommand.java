@@ -113,6 +113,10 @@ final class RepairCommand implements Callable<Integer> {
                 : "the broker can be started";
         if (Directory.hasCorruptQuorumFile(store.disk()))
             next = "the file cluster/quorum is corrupt. Remedy: " + StoreError.DAMAGED_REPLICA.remedy();
+        if (ranges > 0)
+            out.println(
+                    "Once the broker runs, save its backlog with 'larchmq export': a restored backup or a new replica"
+                            + " can lack intact messages that depend on a discarded entry.");
         out.println(done + "; " + next);
     }
 }

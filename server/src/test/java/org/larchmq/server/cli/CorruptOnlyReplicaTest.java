@@ -81,6 +81,7 @@ class CorruptOnlyReplicaTest {
         assertThat(verify.out()).contains("1 range is corrupt", "larchmq repair --accept-loss");
         Ran repair = AdministeredBroker.run("repair", "--accept-loss", "--data=" + data);
         assertThat(repair.exitCode()).as(repair.err()).isZero();
+        assertThat(repair.out()).contains("larchmq export");
         Ran recover = AdministeredBroker.run("cluster", "recover", "--accept-loss", "--data=" + data);
         assertThat(recover.exitCode()).as(recover.err()).isZero();
         try (var broker = AdministeredBroker.leader(data)) {
