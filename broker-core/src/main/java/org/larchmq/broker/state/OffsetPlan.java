@@ -53,7 +53,10 @@ final class OffsetPlan {
         for (int i = 0, lanes = offsets.size(); i < lanes; i++) {
             FirstOffset first = offsets.get(i);
             long end = end(first.destinationId(), first.priority());
-            if (end - first.queueOffset() > 1 && directory.find(first.destinationId()) != null)
+            // the complement of a temporary destination's negative ID would name another destination
+            if (end - first.queueOffset() > 1
+                    && first.destinationId() > 0
+                    && directory.find(first.destinationId()) != null)
                 offsets.add(FirstOffset.end(first.destinationId(), first.priority(), end));
         }
         return offsets;

@@ -19,6 +19,7 @@ import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.DestinationKind;
 
 /** Each entry about a transaction or branch, against each state that it can meet: the table of {@link Decisions}. */
 class DecisionsTest {
@@ -89,6 +90,16 @@ class DecisionsTest {
         shard.apply(new TransactionCommitted(TX, state.placesOf(TX), received()));
         assertThat(outcome()).isEqualTo("2 published, settled, 0 staged, gone");
         assertThat(ended).containsExactly(TX);
+    }
+
+    @Test
+    void messagesForATemporaryQueueTakeNoOffsetsOfAnotherQueue() {
+        Destination replies = state.createTemporary(DestinationKind.TEMPORARY_QUEUE, "replies");
+        for (int i = 0; i < 5; i++) shard.stage(TX, replies);
+        shard.apply(new TransactionCommitted(TX, state.placesOf(TX), received()));
+        assertThat(TestState.waiting(replies.onlySubscription(), 4)).hasSize(5);
+        assertThat(state.nextQueueOffset(from.id(), 4)).isEqualTo(2);
+        assertThat(shard.replayed().emptyPlaces()).isZero();
     }
 
     @Test
