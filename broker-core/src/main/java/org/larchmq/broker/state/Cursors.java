@@ -168,7 +168,7 @@ final class Cursors {
 
     /** Keeps what a prepared branch will settle from going to anything new, should repair have given it up. */
     private void skipHeld(AckList.Part part, Topology topology) {
-        topology.nextIdIsAtLeast(part.subscriptionId() + 1);
+        topology.reserveId(part.subscriptionId());
         Subscription subscription = directory.subscriptions().find(part.subscriptionId());
         if (subscription == null) return;
         OffsetRanges held = part.queueOffsets();

@@ -96,7 +96,10 @@ final class Decisions {
 
     private void commit(BranchCommitted committed) {
         PreparedBranch branch = branches.of(committed.transactionId());
-        if (branch == null) return;
+        if (branch == null) { // a repair has discarded its prepare, but perhaps not its messages
+            publisher.publish(open.remove(committed.transactionId()), committed.places());
+            return;
+        }
         whenEnded.accept(committed.transactionId());
         publisher.publish(branch.staged(), committed.places());
         cursors.settle(branch.acknowledged());

@@ -55,6 +55,7 @@ public final class Destination {
     private Traffic traffic; // null while nothing has happened
     private boolean changedSinceCheckpoint = true;
     private boolean isGone;
+    private boolean hasUnknownStart;
     private int uses;
     private int nonPersistentMessages;
     private boolean isReportedAsVolatile;
@@ -377,6 +378,18 @@ public final class Destination {
     /** Whether this queue has the messages of a destination whose name repair has given up. */
     public boolean isStandIn() {
         return name.startsWith(STAND_IN_PREFIX) && name.equals(STAND_IN_PREFIX + id);
+    }
+
+    /**
+     * Whether a rebuild without the log's first snapshot has created it, and is still under way. Any offset that has no message
+     * yet may then belong to an older one, whose relocated copy follows.
+     */
+    boolean hasUnknownStart() {
+        return hasUnknownStart;
+    }
+
+    void hasUnknownStart(boolean isUnknown) {
+        hasUnknownStart = isUnknown;
     }
 
     public static boolean isTraceTopic(boolean isTopic, String name) {

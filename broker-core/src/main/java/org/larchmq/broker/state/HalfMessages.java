@@ -37,6 +37,7 @@ import org.larchmq.store.catalog.CatalogKey;
 public final class HalfMessages implements StatePart {
     private static final int MOST_OWNERS = 1000;
 
+    private final Topology topology;
     private final Publisher publisher;
     private final LargeMessages large;
     private final OrderedHalves ordered = new OrderedHalves();
@@ -57,7 +58,8 @@ public final class HalfMessages implements StatePart {
 
     private record Owner(String group, String user) {}
 
-    HalfMessages(Publisher publisher, Outcomes outcomes, LargeMessages large) {
+    HalfMessages(Topology topology, Publisher publisher, Outcomes outcomes, LargeMessages large) {
+        this.topology = topology;
         this.large = large;
         this.publisher = publisher;
         this.decided = outcomes.decided;
@@ -393,6 +395,7 @@ public final class HalfMessages implements StatePart {
     private void store(long physicalOffset, int entryBytes, HalfStored stored) {
         MessageRef content = stored.message();
         if (content.isLarge()) large.stored(physicalOffset, content.buffer(), content.at());
+        topology.standInIfLost(stored.destinationId(), null);
         ordered.add(stored);
         int slot = slotOf(stored.message().producerId(), stored.message().sequence());
         if (slot != SlotIndex.NONE && stored.formerOffset() != HalfEntry.NEW) {

@@ -233,26 +233,41 @@ public final class Lane {
         return () -> early.places().iterator();
     }
 
-    /** Puts the early rows before the others, with nothing between. */
+    /** Hands the early rows over, and keeps none. */
+    void drainEarly(EarlyRows.Visitor visitor) {
+        if (early != null) early.drain(visitor);
+        early = null;
+    }
+
+    /** Merges the early rows with the others. An early row replaces the other one of its offset. */
     void placeEarly(ConsumeQueue rows) {
-        ConsumeQueue later = logged;
-        rows.startAt(early.places().findFirst().orElseThrow());
-        early.drain((queueOffset, physicalOffset, entryBytes, tagHash, flags) -> {
-            rows.skipTo(queueOffset);
+        rows.startAt(Math.min(early.places().findFirst().orElseThrow(), logged.startOffset()));
+        drainEarly((queueOffset, physicalOffset, entryBytes, tagHash, flags) -> {
+            copyRowsBelow(queueOffset, rows);
             rows.append(physicalOffset, entryBytes, tagHash, flags);
         });
+        copyRowsBelow(logged.endOffset(), rows);
+        logged.delete();
+        logged = rows;
+        makeAllVisible();
+    }
+
+    /** Extends another queue up to an offset. */
+    private void copyRowsBelow(long end, ConsumeQueue rows) {
         Row row = new Row();
-        for (long offset = later.startOffset(); offset < later.endOffset(); offset++) {
-            if (!later.hasRow(offset)) continue;
-            later.read(offset, row);
+        for (long offset = Math.max(rows.endOffset(), logged.startOffset()); offset < end; offset++) {
+            if (!readIfAny(offset, row)) continue;
             rows.skipTo(offset);
             rows.append(row.physicalOffset(), row.sizeBytes(), row.tagHash(), row.flags());
         }
-        rows.skipTo(later.endOffset());
-        later.delete();
-        early = null;
-        logged = rows;
-        makeAllVisible();
+        rows.skipTo(end);
+    }
+
+    /** Returns false for an offset that was released or left empty. */
+    boolean readIfAny(long queueOffset, Row row) {
+        if (!logged.hasRow(queueOffset)) return false;
+        logged.read(queueOffset, row);
+        return row.sizeBytes() > 0;
     }
 
     /** Notes an appended row; true for the first since {@link #endNewRows}. */

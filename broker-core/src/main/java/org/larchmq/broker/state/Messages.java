@@ -15,6 +15,7 @@ import org.larchmq.message.MessageRef;
  */
 final class Messages {
     private final Directory directory;
+    private final Topology topology;
     private final Queues queues;
     private final Schedule schedule;
     private final OpenTransactions open;
@@ -27,6 +28,7 @@ final class Messages {
 
     Messages(
             Directory directory,
+            Topology topology,
             Queues queues,
             Schedule schedule,
             OpenTransactions open,
@@ -34,6 +36,7 @@ final class Messages {
             LargeMessages large,
             Publisher publisher) {
         this.directory = directory;
+        this.topology = topology;
         this.queues = queues;
         this.schedule = schedule;
         this.open = open;
@@ -54,6 +57,7 @@ final class Messages {
 
     /** Of all entries the most frequent one: nothing is allocated. */
     void store(long physicalOffset, int entryBytes, MessageStored stored) {
+        topology.standInIfLost(stored.destinationId(), stored.publisher());
         MessageRef content = stored.message();
         if (content.isLarge()) large.stored(physicalOffset, content.buffer(), content.at());
         message.set(stored.destinationId(), stored.isVolatile(), content).at(physicalOffset, entryBytes);
@@ -72,6 +76,7 @@ final class Messages {
     }
 
     private void move(long physicalOffset, int entryBytes, MessageMoved moved) {
+        topology.standInIfLost(moved.holderId(), moved.publisher());
         Destination holder = directory.find(moved.holderId());
         if (holder == null) return; // deleted meanwhile, or a temporary one of an earlier process
         MessageRef content = moved.message();
@@ -89,6 +94,16 @@ final class Messages {
     private void move(long physicalOffset, int entryBytes, StagedMoved moved) {
         boolean isStaged = open.moved(moved.transactionId(), moved.formerOffset(), physicalOffset, entryBytes);
         MessageRef content = moved.message();
-        if (isStaged && content.isLarge()) large.stored(physicalOffset, content.buffer(), content.at());
+        if (!isStaged && !topology.lacksSnapshot()) return;
+        if (content.isLarge()) large.stored(physicalOffset, content.buffer(), content.at());
+        if (isStaged) return;
+        // only the discarded snapshot had it staged, and its commit may follow
+        topology.standInIfLost(moved.destinationId(), moved.publisher());
+        message.set(moved.destinationId(), moved.isVolatile(), content).at(physicalOffset, entryBytes);
+        if (content.deliveryTimeMillis() > queues.entryMillis()) { // a copy has the store time of its original
+            message.deliverAtMillis = NewMessage.dueMillis(content);
+            message.timer = timers.of(content);
+        }
+        open.add(moved.transactionId(), message.staged());
     }
 }

@@ -20,12 +20,14 @@ import org.larchmq.broker.journal.TimerChange;
 @NullMarked
 final class Publisher {
     private final Directory directory;
+    private final Topology topology;
     private final Queues queues;
     private final Schedule schedule;
     private final DeduplicationWindows windows;
 
-    Publisher(Directory directory, Queues queues, Schedule schedule, DeduplicationWindows windows) {
+    Publisher(Directory directory, Topology topology, Queues queues, Schedule schedule, DeduplicationWindows windows) {
         this.directory = directory;
+        this.topology = topology;
         this.queues = queues;
         this.schedule = schedule;
         this.windows = windows;
@@ -37,6 +39,7 @@ final class Publisher {
      * @param fanOut the offsets in patterns that the message's own entry assigns
      */
     void publish(NewMessage message, long queueOffset, @Nullable FanOut fanOut) {
+        topology.standInIfLost(message.destinationId, null);
         if (message.fingerprint != null) remember(message.destinationId, message.fingerprint);
         TimerChange timer = message.timer;
         if (timer != null) {
@@ -49,8 +52,10 @@ final class Publisher {
         }
         queues.append(message, queueOffset);
         if (fanOut != null) {
-            for (FirstOffset offset : fanOut.offsets())
+            for (FirstOffset offset : fanOut.offsets()) {
+                topology.standInIfLost(offset.destinationId(), null);
                 queues.append(directory.find(offset.destinationId()), message, offset.queueOffset());
+            }
         } else if (queueOffset == Queues.NEXT) {
             List<Destination> patterns = directory.patternsMatching(message.destinationId);
             for (int i = 0; i < patterns.size(); i++) queues.append(patterns.get(i), message, Queues.NEXT);
@@ -59,6 +64,7 @@ final class Publisher {
 
     /** Publishes the messages of a committed transaction or branch, from the offsets that its commit entry assigns. */
     void publish(List<StagedMessage> staged, List<FirstOffset> firstOffsets) {
+        topology.committed(staged, firstOffsets);
         queues.fillUpTo(firstOffsets);
         NewMessage message = new NewMessage();
         for (int i = 0; i < staged.size(); i++) {

@@ -147,6 +147,7 @@ final class Queues {
     /** Leaves places empty whose messages the log does not have, so that those after them get their own. */
     void fillUpTo(List<FirstOffset> places) {
         for (FirstOffset place : places) {
+            if (place.isEnd()) continue; // or a temporary destination, which no replay has
             Destination destination = directory.find(place.destinationId());
             if (destination != null) fillUpTo(lane(destination, place.priority()), place.queueOffset());
         }
@@ -155,6 +156,11 @@ final class Queues {
     private void fillUpTo(Lane lane, long queueOffset) {
         long from = lane.logged().endOffset();
         if (from >= queueOffset) return;
+        if (lane.destination().hasUnknownStart()) { // RebuiltPlaces settles those that stay empty
+            if (lane.logged().startOffset() == from) lane.logged().startAt(queueOffset);
+            else lane.logged().skipTo(queueOffset);
+            return;
+        }
         lane.logged().skipTo(queueOffset);
         emptyPlaces += queueOffset - from;
         for (Subscription subscription : lane.destination().holders()) {
@@ -166,19 +172,26 @@ final class Queues {
     void moved(NewMessage message, long queueOffset) {
         Destination destination = directory.find(message.destinationId);
         Lane lane = lane(destination, message.priority);
-        if (queueOffset >= lane.logged().endOffset()) {
+        if (destination.hasUnknownStart()) {
+            fillUpTo(lane, queueOffset + 1);
+            addEarly(lane, message, queueOffset);
+        } else if (queueOffset >= lane.logged().endOffset()) {
             message.expirationMillis = NewMessage.AT_ANY_TIME;
             append(message, queueOffset);
         } else if (lane.isKept(queueOffset)) {
             if (queueOffset >= lane.logged().startOffset()) {
                 lane.logged().update(queueOffset, message.physicalOffset);
             } else {
-                int flags = RowFlags.of(message.isVolatile, true, message.keyHash);
-                lane.addEarly(queueOffset, message.physicalOffset, message.entryBytes, message.tagHash, flags);
+                addEarly(lane, message, queueOffset);
                 retain(destination, message, queueOffset);
             }
             directory.markChanged(destination);
         }
+    }
+
+    private static void addEarly(Lane lane, NewMessage message, long queueOffset) {
+        int flags = RowFlags.of(message.isVolatile, true, message.keyHash);
+        lane.addEarly(queueOffset, message.physicalOffset, message.entryBytes, message.tagHash, flags);
     }
 
     /** Gives up the pages before the first message that a subscription waits for. */

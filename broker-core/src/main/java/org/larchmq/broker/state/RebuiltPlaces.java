@@ -1,5 +1,7 @@
 package org.larchmq.broker.state;
 
+import org.larchmq.store.queue.Row;
+
 /**
  * Places of the consume queues that the log's entries alone do not give, after the state was rebuilt from the log: those of
  * messages that were moved to the log's end, which come before the first place that the log knows, and those whose entries
@@ -8,8 +10,12 @@ package org.larchmq.broker.state;
 final class RebuiltPlaces {
     private final Directory directory;
     private final Queues queues;
+    private final LargeMessages large;
+    private final long logStart;
 
-    RebuiltPlaces(Directory directory, Queues queues) {
+    RebuiltPlaces(Directory directory, Queues queues, LargeMessages large, long logStart) {
+        this.large = large;
+        this.logStart = logStart;
         this.directory = directory;
         this.queues = queues;
     }
@@ -21,51 +27,61 @@ final class RebuiltPlaces {
     long settleMissing() {
         long missing = 0;
         for (Destination destination : directory.all()) {
-            missing += placeEarly(destination);
-            for (Subscription subscription : destination.holders()) {
-                for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
-                    Lane lane = destination.lane(priority);
-                    long start = lane == null ? 0 : lane.logged().startOffset();
-                    if (start == 0) continue;
-                    Cursor cursor = subscription.logged(priority); // one that was never used waits for everything
-                    if (cursor.lowWater() >= start) continue;
-                    missing += cursor.unsettled(cursor.lowWater(), start);
-                    cursor.settle(cursor.lowWater(), start - cursor.lowWater());
-                    directory.markChanged(destination);
-                }
+            for (Lane lane : destination.lanes()) {
+                long beforeStart = placeEarly(lane);
+                // without the snapshot, nothing tells these from the messages that were consumed before the log starts
+                missing += destination.hasUnknownStart() ? settleEmpty(lane) : beforeStart;
             }
+            destination.hasUnknownStart(false);
         }
         return missing;
     }
 
-    /** Messages that were moved in the log have places before those that the log's first segment knows. */
-    private long placeEarly(Destination destination) {
+    /**
+     * Messages that were moved in the log have places before those that the log's first segment knows.
+     *
+     * @return the number of the other unsettled places before those
+     */
+    private long placeEarly(Lane lane) {
+        long start = lane.logged().startOffset();
+        if (lane.hasEarly()) lane.forgetEarlyUnless(lane::isWaiting);
+        if (!lane.hasEarly()) return settle(lane, 0, start);
         long missing = 0;
-        for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
-            Lane lane = destination.lane(priority);
-            if (lane == null || !lane.hasEarly()) continue;
-            lane.forgetEarlyUnless(lane::isWaiting);
-            if (!lane.hasEarly()) continue;
-            long end = lane.logged().startOffset();
-            long from = 0;
-            for (long place : lane.placesOfEarly()) {
-                missing += settle(destination, priority, from, place);
-                from = place + 1;
-            }
-            missing += settle(destination, priority, from, end);
-            lane.placeEarly(queues.store().create(lane.logged().queueId()));
-            directory.markChanged(destination);
+        long from = 0;
+        for (long place : lane.placesOfEarly()) {
+            if (place >= start) break;
+            missing += settle(lane, from, place);
+            from = place + 1;
+        }
+        missing += settle(lane, from, start);
+        lane.placeEarly(queues.store().create(lane.logged().queueId()));
+        directory.markChanged(lane.destination());
+        return missing;
+    }
+
+    /**
+     * Settles the offsets that have got no message, and returns their number. Also settles those whose messages lie before the
+     * log: subscriptions have consumed them, whose acknowledgements a stand-in does not get.
+     */
+    private long settleEmpty(Lane lane) {
+        long missing = 0;
+        Row row = new Row();
+        for (long at = lane.nextPending(0); at < lane.logged().endOffset(); at = lane.nextPending(at + 1)) {
+            if (!lane.readIfAny(at, row)) missing += settle(lane, at, at + 1);
+            else if (large.beginOf(row.physicalOffset()) < logStart) settle(lane, at, at + 1);
         }
         return missing;
     }
 
-    private static long settle(Destination destination, int priority, long from, long end) {
+    private long settle(Lane lane, long from, long end) {
+        if (from >= end) return 0;
         long missing = 0;
-        for (Subscription subscription : destination.holders()) {
-            Cursor cursor = subscription.logged(priority);
+        for (Subscription subscription : lane.destination().holders()) {
+            Cursor cursor = subscription.logged(lane.priority()); // one that was never used waits for everything
             missing += cursor.unsettled(from, end);
             cursor.settle(from, end - from);
         }
+        if (missing > 0) directory.markChanged(lane.destination());
         return missing;
     }
 }

@@ -65,7 +65,7 @@ final class Retentions implements StatePart {
     }
 
     private void start(RetentionStarted entry) {
-        topology.nextIdIsAtLeast(entry.subscriptionId() + 1);
+        topology.useId(entry.subscriptionId());
         Destination destination = directory.find(entry.destinationId());
         if (destination == null) return;
         stop(destination.id()); // repair may have discarded the entry that ended an earlier one

@@ -95,11 +95,12 @@ public final class ShardState implements StateMachine {
         this.resumption = new SubscriptionResumption(directory, queues);
         this.cursors = new Cursors(directory, queues);
         this.schedule = new Schedule(directory, queues, store.contentPages(SCHEDULE_PAGES), outcomes);
-        this.topology = new Topology(directory, queues, schedule);
+        this.topology = new Topology(directory, queues, schedule, !skipSnapshots);
         this.epochs = new Epochs(topology);
-        this.publisher = new Publisher(directory, queues, schedule, windows);
-        this.messages = new Messages(directory, queues, schedule, openTransactions, duplicates, large, publisher);
-        this.halves = new HalfMessages(publisher, outcomes, large);
+        this.publisher = new Publisher(directory, topology, queues, schedule, windows);
+        this.messages =
+                new Messages(directory, topology, queues, schedule, openTransactions, duplicates, large, publisher);
+        this.halves = new HalfMessages(topology, publisher, outcomes, large);
         this.forwards = new Forwards(directory, topology, publisher, cursors, large);
         this.decisions = new Decisions(openTransactions, branches, publisher, cursors, duplicates);
         this.retentions = new Retentions(directory, topology, queues, large);
@@ -135,7 +136,7 @@ public final class ShardState implements StateMachine {
 
     @Override
     public void apply(long physicalOffset, int entryBytes, Entry entry) { // the most frequent ones first
-        if (entry instanceof MessageEntry.MessageStored stored) store(physicalOffset, entryBytes, stored);
+        if (entry instanceof MessageEntry.MessageStored stored) messages.store(physicalOffset, entryBytes, stored);
         else if (entry instanceof SettlementEntry settlement) cursors.apply(settlement);
         else if (entry instanceof MessageEntry message) messages.apply(physicalOffset, entryBytes, message);
         else if (entry instanceof PositionEntry position) positions.apply(physicalOffset, position);
@@ -164,11 +165,6 @@ public final class ShardState implements StateMachine {
     @Override
     public void beforeEntry(long physicalOffset, long timestampMillis) {
         queues.beforeEntry(physicalOffset, timestampMillis);
-    }
-
-    private void store(long physicalOffset, int entryBytes, MessageEntry.MessageStored stored) {
-        if (stored.transactionId() == 0) topology.standInIfLost(stored.destinationId(), stored.publisher());
-        messages.store(physicalOffset, entryBytes, stored);
     }
 
     private void commit(long physicalOffset, int entryBytes, TransactionEntry.ForwardingCommitted copies) {
@@ -223,6 +219,7 @@ public final class ShardState implements StateMachine {
         boolean isEmpty = part.first() && epochs.epoch() == 0 && topology.hasOnlyStandIns(); // heads have epochs
         if (part.first()) snapshot = isEmpty ? new SnapshotReader(this) : null;
         if (snapshot != null) snapshot.read(part);
+        else if (part.first()) topology.keepStandIns();
     }
 
     // ---- recovery and checkpoints
@@ -237,9 +234,15 @@ public final class ShardState implements StateMachine {
         queues.makeAllVisible();
     }
 
-    /** To be called after a rebuild from the log alone: see {@link RebuiltPlaces#settleMissing}. */
+    /** Like {@link #settleMissing(long)}, for a log that has all its segments. */
     public long settleMissing() {
-        long missing = new RebuiltPlaces(directory, queues).settleMissing();
+        return settleMissing(0);
+    }
+
+    /** To be called after a rebuild from the log alone: see {@link RebuiltPlaces#settleMissing}. */
+    public long settleMissing(long logStart) {
+        topology.awaitNoSnapshot();
+        long missing = new RebuiltPlaces(directory, queues, large, logStart).settleMissing();
         retentions.all().forEach(Retention::recountBytes);
         return missing;
     }

@@ -1,9 +1,11 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.TopologyEntry;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
@@ -31,10 +33,16 @@ final class Topology implements StatePart {
     private final Schedule schedule;
     private final DestinationRecords records;
     private StandIns standIns; // while a head is read
-    private int nextId = 1;
+    private final IdSequence ids = new IdSequence();
+    /** See {@link #lacksSnapshot}. */
+    private boolean lacksSnapshot;
+    /** Those that a later head may complete; null once none will be read. */
+    private List<StandIns.Commit> commits = new ArrayList<>();
+
     private int temporaryId = FIRST_TEMPORARY_ID;
 
-    Topology(Directory directory, Queues queues, Schedule schedule) {
+    Topology(Directory directory, Queues queues, Schedule schedule, boolean lacksSnapshot) {
+        this.lacksSnapshot = lacksSnapshot;
         this.directory = directory;
         this.queues = queues;
         this.schedule = schedule;
@@ -43,18 +51,44 @@ final class Topology implements StatePart {
 
     /** The id that the next destination or durable subscription gets; {@link Integer#MAX_VALUE} when all are used up. */
     int nextId() {
-        return nextId;
+        return ids.next();
     }
 
     /** Takes over what a checkpoint or a segment's head says of the next id. */
     void nextIdIsAtLeast(int id) {
-        nextId = Math.max(nextId, id);
+        ids.restore(id);
+    }
+
+    /** Keeps the id of a destination or subscription from being used again. */
+    void useId(int id) {
+        ids.use(id);
+    }
+
+    /** Like {@link #useId}, for an id whose destination may be lost and may still get messages. */
+    void reserveId(int id) {
+        ids.reserve(id);
+    }
+
+    /** Whether a rebuild has read no snapshot so far. Entries are then applied only if a repair has discarded the first one. */
+    boolean lacksSnapshot() {
+        return lacksSnapshot;
+    }
+
+    /** No head will be read from now on. */
+    void keepStandIns() {
+        commits = null;
+    }
+
+    /** The state is as complete as it will get. */
+    void awaitNoSnapshot() {
+        lacksSnapshot = false;
+        keepStandIns();
     }
 
     /** Whether nothing was ever made, but for stand-ins and the record queue: then a segment's head knows more. */
     boolean hasOnlyStandIns() {
         return directory.all().isEmpty()
-                ? nextId == 1
+                ? ids.next() == 1
                 : directory.visible().stream().allMatch(Destination::isStandIn);
     }
 
@@ -71,7 +105,7 @@ final class Topology implements StatePart {
             Destination destination = directory.find(gone.destinationId());
             if (destination != null) remove(destination);
         } else if (entry instanceof SubscriptionCreated created) {
-            nextIdIsAtLeast(created.subscriptionId() + 1);
+            useId(created.subscriptionId());
             end(directory
                     .subscriptions()
                     .find(true, created.terms().clientId(), created.terms().name()));
@@ -137,15 +171,23 @@ final class Topology implements StatePart {
     }
 
     /**
-     * Makes a queue for the messages of a destination whose own entry repair has given up. No other cause leaves a stored
-     * message without its destination, unless that was temporary.
+     * Makes a queue for the messages of a destination whose own entry a repair has discarded. Call it for
+     * every destination that a message is stored for, published to or moved in.
      *
      * @param publisher null for none. Protocol records name their queue here, which no client can imitate
      */
     void standInIfLost(int id, String publisher) {
-        if (id <= 0 || directory.find(id) != null) return;
+        if (!ids.isLost(id)) return;
         boolean isRecord = Destination.STORED_RECORD_QUEUE.equals(publisher);
-        add(id, DestinationKind.QUEUE, isRecord ? Destination.STORED_RECORD_QUEUE : Destination.STAND_IN_PREFIX + id);
+        String name = isRecord ? Destination.STORED_RECORD_QUEUE : Destination.STAND_IN_PREFIX + id;
+        add(id, DestinationKind.QUEUE, name).hasUnknownStart(lacksSnapshot);
+    }
+
+    /** Remembers a commit that may have had offsets in wildcard patterns: only their names tell which messages those were. */
+    void committed(List<StagedMessage> staged, List<FirstOffset> offsets) {
+        if (!lacksSnapshot || commits == null) return;
+        StandIns.Commit commit = new StandIns.Commit(staged, offsets);
+        if (commit.hasOtherDestinations()) commits.add(commit);
     }
 
     Destination add(Destination destination) {
@@ -155,7 +197,7 @@ final class Topology implements StatePart {
             destination.add(subscription);
             directory.subscriptions().add(subscription);
         }
-        nextIdIsAtLeast(destination.id() + 1);
+        useId(destination.id());
         return destination;
     }
 
@@ -202,7 +244,7 @@ final class Topology implements StatePart {
     void restore(Subscription subscription) {
         subscription.destination().add(subscription);
         directory.subscriptions().add(subscription);
-        nextIdIsAtLeast(subscription.id() + 1);
+        useId(subscription.id());
     }
 
     /** Ends a subscription. Does nothing for one that has ended: what came since is for others. */
@@ -268,8 +310,9 @@ final class Topology implements StatePart {
 
     @Override
     public void afterHead() {
-        standIns.handOver();
+        standIns.handOver(commits == null ? List.of() : commits);
         standIns = null;
+        awaitNoSnapshot();
     }
 
     @Override

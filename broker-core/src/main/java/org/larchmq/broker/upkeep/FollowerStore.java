@@ -39,6 +39,7 @@ public final class FollowerStore {
     private final Replay replay;
     private final boolean lostFlushed;
     private final int recoveredEpoch;
+    private final long replayStart;
     private boolean fromLogAlone;
     private boolean leads;
     private boolean isDiscarded;
@@ -50,9 +51,11 @@ public final class FollowerStore {
      * Takes over from recovery.
      *
      * @param fromLogAlone  whether there was no checkpoint, so that damage of the log may have cost messages unnoticed
+     * @param replayStart   the offset of the checkpoint; 0 without one
      * @param report        of the log: up to where its entries are in the state, and whether something is missing
      */
-    FollowerStore(RecoveredStore store, Replay replay, boolean fromLogAlone, RecoveryReport report) {
+    FollowerStore(RecoveredStore store, Replay replay, boolean fromLogAlone, long replayStart, RecoveryReport report) {
+        this.replayStart = replayStart;
         this.store = store;
         this.replay = replay;
         this.heads = new HeadComparison(store.state());
@@ -188,7 +191,8 @@ public final class FollowerStore {
     public void complete() {
         if (!fromLogAlone) return;
         fromLogAlone = false;
-        reportMissing(store.state().settleMissing() + store.state().emptyPlaces());
+        reportMissing(store.state().settleMissing(store.log().startOffset())
+                + store.state().emptyPlaces());
     }
 
     /** Up to where the log's entries are in the state. */
@@ -257,6 +261,7 @@ public final class FollowerStore {
             if (fromLogAlone) complete();
             else reportMissing(store.state().emptyPlaces());
             store.state().destinations().forEach(FollowerStore::reportStandIn);
+            if (store.log().recoveredHoleEnd() > replayStart) reportUncountedLosses();
             reportBranchesBeforeHole();
             store.journal().startEpoch(epoch);
             store.state().recovered();
@@ -296,6 +301,12 @@ public final class FollowerStore {
                 "LMQ110 {} messages are missing from the log because their entries were corrupt. The"
                         + " unacknowledged ones are lost.",
                 missing);
+    }
+
+    private static void reportUncountedLosses() {
+        LOG.error("LMQ135 Repair discarded entries that no checkpoint covers, so losses may exceed the logged counts: a"
+                + " message, a transaction, an XA branch, a subscription or a setting can be missing. Remedy: check"
+                + " subscriptions and settings, and compare the messages with their source");
     }
 
     /**

@@ -78,7 +78,7 @@ public final class StoreRecovery {
             var store = new RecoveredStore(log, logSettings, queues, catalog, state, journal, damage);
             store.heedPressure(() -> 0);
             state.hasDiskSpaceWhile(log::acceptsMessages);
-            return new FollowerStore(store, replay, restored == null, report);
+            return new FollowerStore(store, replay, restored == null, from, report);
         } catch (RuntimeException e) {
             log.close();
             boolean isRefused = e instanceof StoreException known && known.error() == StoreError.DAMAGED_CATALOG;

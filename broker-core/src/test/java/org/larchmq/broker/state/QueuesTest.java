@@ -8,6 +8,7 @@ import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
 import org.larchmq.store.queue.Row;
 
@@ -55,11 +56,13 @@ class QueuesTest {
 
     @Test
     void aMessageToAnEndedDestinationChangesNothing() {
+        int ended = shard.queue("ended").id();
+        shard.apply(new DestinationDeleted(ended));
         long before = shard.logEnd();
         shard.apply(new MessageStored().set(-99, 0, 0, false, null, shard.message(4)));
-        shard.apply(new MessageMoved(99, 99, 0, false, null, null, null, 0, shard.message(4)));
+        shard.apply(new MessageMoved(ended, ended, 0, false, null, null, null, 0, shard.message(4)));
         assertThat(state.oldestNeeded(shard.logEnd())).isEqualTo(shard.logEnd()).isGreaterThan(before);
-        assertThat(state.nextQueueOffset(99, 4)).isZero();
+        assertThat(state.nextQueueOffset(ended, 4)).isZero();
     }
 
     @Test

@@ -6,15 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.MessageEntry;
+import org.larchmq.broker.journal.MessageEntry.MessageMoved;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.ScheduleEntry.DelayDue;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
+import org.larchmq.broker.journal.TopologyEntry.PatternCreated;
+import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
@@ -24,6 +31,8 @@ import org.larchmq.store.queue.Row;
 
 /** Repair has given up the entries that made the destinations: whole messages get to them with the next head. */
 class StandInsTest {
+    private static final long TRANSACTION = 7;
+
     /** A log, and the state of somebody who reads what repair has left of it. */
     private static final class Logs {
         final TestState whole = new TestState();
@@ -57,6 +66,21 @@ class StandInsTest {
             Detour detour = new Detour(0, Detour.IN_MEMORY, 0, Trail.ofMoved(DestinationKind.QUEUE, "orders"));
             append(new MessageForwarded(to.id(), to.id(), onlyFor, place, detour, whole.message(4)), false);
             return at;
+        }
+
+        void stage(Destination to) {
+            long position = whole.state.openTransactions().nextPosition(TRANSACTION);
+            append(new MessageStored().set(to.id(), TRANSACTION, position, false, null, whole.message(4)), false);
+        }
+
+        void commit() {
+            append(new TransactionCommitted(TRANSACTION, whole.state.placesOf(TRANSACTION), new AckList()), false);
+        }
+
+        void relocate(Destination in, long queueOffset) {
+            Row row = new Row();
+            in.lane(4).logged().read(queueOffset, row);
+            append(MessageMoved.of(in.id(), queueOffset, false, whole.payloadAt(row.physicalOffset())), false);
         }
 
         /** Returns how many messages are missed. */
@@ -111,6 +135,88 @@ class StandInsTest {
             }
             assertThat(missed).as("seed %d", seed).isEqualTo(lost);
         }
+    }
+
+    /** The log starts in the middle of a queue's life, and relocates its backlog in any order. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void relocatedAndTransactedMessagesOutliveTheFirstSnapshot(boolean hasNextHead) {
+        for (long seed = 1; seed <= 100; seed++) {
+            Random random = new Random(seed);
+            Logs logs = new Logs();
+            Destination orders = logs.whole.queue("orders");
+            Subscription queue = orders.onlySubscription();
+            logs.whole.store(orders, 4, random.nextInt(3000));
+            long start = logs.whole.state.nextQueueOffset(orders.id(), 4);
+            for (long at = 0; at < start; at++) if (random.nextInt(100) > 0) logs.whole.settle(queue, 4, at, 1);
+            for (int i = random.nextInt(3); i > 0; i--) {
+                long position = logs.whole.state.openTransactions().nextPosition(TRANSACTION);
+                logs.whole.apply(new MessageStored()
+                        .set(orders.id(), TRANSACTION, position, false, null, logs.whole.message(4)));
+            }
+            long logStart = logs.whole.logEnd();
+            for (int left = 20; left > 0; left--) {
+                List<Long> waiting = TestState.waiting(queue, 4);
+                long any = waiting.isEmpty() ? -1 : waiting.get(random.nextInt(waiting.size()));
+                switch (random.nextInt(any < 0 ? 3 : 5)) {
+                    case 0 -> logs.store(orders, 4, false);
+                    case 1 -> logs.stage(orders);
+                    case 2 -> logs.commit();
+                    case 3 -> logs.relocate(orders, any);
+                    default -> logs.append(new Settled(queue.id(), 4, OffsetRanges.of(any)), false);
+                }
+            }
+            logs.commit();
+            List<Long> backlog = TestState.waiting(queue, 4);
+            List<Long> entries = entriesOf(queue, 4);
+            for (int i = 0; i < backlog.size(); i++)
+                if (entries.get(i) < logStart) logs.relocate(orders, backlog.get(i));
+
+            assertThat(hasNextHead ? logs.readNextHead() : logs.repaired.settleMissing(logStart))
+                    .as("seed %d", seed)
+                    .isZero();
+            assertThat(entriesOf(logs.repaired.durableSubscription(queue.id()), 4))
+                    .as("seed %d", seed)
+                    .isEqualTo(entriesOf(queue, 4));
+        }
+    }
+
+    @Test
+    void aWildcardSubscriptionGetsItsTransactedMessagesWithTheNextHead() {
+        Logs logs = new Logs();
+        int patternId = logs.whole.state.nextId();
+        logs.whole.apply(new PatternCreated(patternId, "prices.>"));
+        Subscription audit = logs.whole.durable(logs.whole.state.destination(patternId), "audit");
+        for (String topic : List.of("prices.eur", "news", "prices.usd")) logs.stage(logs.whole.topic(topic));
+        logs.commit();
+        assertThat(logs.readNextHead()).isZero();
+        assertThat(entriesOf(logs.repaired.durableSubscription(audit.id()), 4))
+                .hasSize(2)
+                .isEqualTo(entriesOf(audit, 4));
+    }
+
+    @Test
+    void aTopicsStandInOmitsConsumedMessagesThatTheLogNoLongerHas() {
+        Logs logs = new Logs();
+        Destination prices = logs.whole.topic("prices");
+        MessageRef delayed = TestState.message(99, 4, MessageLayout.FLAG_PERSISTENT, 0, 5_000);
+        logs.whole.apply(new MessageStored().set(prices.id(), 0, MessageEntry.DELAYED, false, null, delayed));
+        long logStart = logs.whole.logEnd();
+        logs.append(new DelayDue(logs.whole.state.schedule().due(5_000, 10)), false);
+        assertThat(logs.repaired.settleMissing(logStart)).isZero();
+        assertThat(logs.repaired.nextQueueOffset(prices.id(), 4)).isOne();
+        assertThat(TestState.waiting(logs.repaired.durableSubscription(prices.id()), 4))
+                .isEmpty();
+    }
+
+    @Test
+    void aDeletedQueueGetsNoStandInAtACommit() {
+        TestState shard = new TestState();
+        Destination gone = shard.queue("gone");
+        shard.stage(TRANSACTION, gone);
+        shard.apply(new DestinationDeleted(gone.id()));
+        shard.apply(new TransactionCommitted(TRANSACTION, shard.state.placesOf(TRANSACTION), new AckList()));
+        assertThat(shard.state.destinations()).isEmpty();
     }
 
     @Test

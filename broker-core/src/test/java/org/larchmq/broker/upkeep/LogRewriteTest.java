@@ -11,8 +11,13 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.journal.BranchEntry;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.MessageEntry;
+import org.larchmq.broker.journal.ShardEntry;
+import org.larchmq.broker.journal.TopologyEntry;
 import org.larchmq.broker.journal.TransactionEntry;
 import org.larchmq.broker.session.HalfRequest.Decide;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
@@ -23,6 +28,7 @@ import org.larchmq.broker.shard.CapturedLog;
 import org.larchmq.broker.shard.RecoveredTwice;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.ReadPace;
@@ -45,7 +51,7 @@ class LogRewriteTest {
     private record Logged(long physicalOffset, int sizeBytes, byte type) {}
 
     private SimulatedClock clock = new SimulatedClock();
-    private final SimulatedDisk intact = new SimulatedDisk(1);
+    private SimulatedDisk intact = new SimulatedDisk(1);
     private final LogOpening logs = new SimulatedBroker.SmallLog(SEGMENT_BYTES, new Random(1));
     private final List<Logged> entries = new ArrayList<>();
     private final Set<Long> pending = new HashSet<>();
@@ -87,17 +93,88 @@ class LogRewriteTest {
         long failed = client.deliveries.getFirst().sequence();
         broker.answer(then -> client.giveBack(true, then, new long[] {1, failed, 1}));
 
-        CommitLog log = broker.shard.log();
-        checkpoint = log.endOffset();
-        for (long at = 0; at < checkpoint; )
-            at = log.visit(
-                    at,
-                    1,
-                    (offset, bytes, type, epoch, millis, payload) -> entries.add(new Logged(offset, bytes, type)));
+        listEntries();
         assertThat(checkpoint).isGreaterThan(SEGMENT_BYTES);
         client.disconnect();
         subscriber.disconnect();
         broker.stop();
+    }
+
+    private void listEntries() {
+        CommitLog log = broker.shard.log();
+        checkpoint = log.endOffset();
+        entries.clear();
+        for (long at = log.startOffset(); at < checkpoint; )
+            at = log.visit(
+                    at,
+                    1,
+                    (offset, bytes, type, epoch, millis, payload) -> entries.add(new Logged(offset, bytes, type)));
+    }
+
+    @Test
+    void withoutACheckpointADiscardedNameCostsNoMessage() {
+        List<Logged> names = ofType(TopologyEntry.DESTINATION_CREATED.number());
+        assertThat(names).hasSizeGreaterThanOrEqualTo(2);
+        for (Logged name : names) assertNothingIsLostWithout(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDiscardedSnapshotCostsNoRelocatedMessage(boolean hasRestarted) {
+        repair(List.of(commit()));
+        startAndScrub();
+        if (hasRestarted) { // then no later snapshot is read
+            broker.stop();
+            start();
+        }
+        commitBranchAndWait();
+        listEntries();
+        assertThat(ofType(MessageEntry.MESSAGE_MOVED.number())).hasSizeGreaterThan(5);
+        broker.stop();
+        intact = disk;
+        assertNothingIsLostWithout(ofType(ShardEntry.SNAPSHOT_PART.number()).getFirst());
+    }
+
+    @Test
+    void aCommittedBranchOutlivesItsDiscardedPrepare() {
+        start();
+        SimulatedClient client = broker.connect();
+        BranchId branch = new BranchId(2, new byte[] {2}, new byte[0]);
+        int orders = client.queue("orders");
+        broker.answer(then -> client.startBranch(branch, false, 9, 0, then));
+        broker.answer(then -> client.endBranch(branch, false, List.of(orders), List.of(message(9, 0)), then));
+        broker.answer(then -> client.prepareBranch(branch, then));
+        broker.answer(then -> client.commitBranch(branch, false, then));
+        listEntries();
+        client.disconnect();
+        broker.stop();
+        assertNothingIsLostWithout(ofType(BranchEntry.BRANCH_PREPARED.number()).getLast());
+    }
+
+    @Test
+    void onlyARangeThatNoCheckpointCoversIsReportedAsUncounted() {
+        for (boolean hasCheckpoint : List.of(true, false)) {
+            repair(List.of(commit()));
+            if (!hasCheckpoint) deleteCatalog();
+            try (CapturedLog log = new CapturedLog(FollowerStore.class)) {
+                start();
+                assertThat(log.lines())
+                        .filteredOn(line -> line.startsWith("LMQ135"))
+                        .hasSize(hasCheckpoint ? 0 : 1);
+            }
+        }
+    }
+
+    private void assertNothingIsLostWithout(Logged entry) {
+        repair(List.of(entry));
+        deleteCatalog();
+        startAndScrub();
+        commitBranchAndWait();
+        assertThat(broker.shard.log().needsRewrite()).as("%s", entry).isFalse();
+        disk = disk.afterProcessDeath();
+        RecoveredTwice.check(disk, clock, SETTINGS, logs);
+        start();
+        assertThat(receiveAll()).as("%s", entry).containsAll(pending);
     }
 
     @Test
@@ -201,10 +278,11 @@ class LogRewriteTest {
     }
 
     private Logged commit() {
-        return entries.stream()
-                .filter(entry -> entry.type() == TransactionEntry.TRANSACTION_COMMITTED.number())
-                .findFirst()
-                .orElseThrow();
+        return ofType(TransactionEntry.TRANSACTION_COMMITTED.number()).getFirst();
+    }
+
+    private List<Logged> ofType(byte type) {
+        return entries.stream().filter(entry -> entry.type() == type).toList();
     }
 
     private static boolean holdsNoMessage(Logged entry) {
@@ -283,6 +361,10 @@ class LogRewriteTest {
         client.consume(2, DestinationKind.QUEUE, "orders", "", 100, reply -> {});
         client.consume(4, DestinationKind.QUEUE, "payments", "", 100, reply -> {});
         client.consume(3, DestinationKind.QUEUE, "DLQ", "", 100, reply -> {});
+        for (Destination each : List.copyOf(broker.shard.state().destinations())) {
+            if (each.isStandIn())
+                client.consume(10 + each.id(), DestinationKind.QUEUE, each.name(), "", 100, reply -> {});
+        }
         broker.advance(DELAY_MILLIS);
         Set<Long> received = new HashSet<>();
         client.deliveries.forEach(delivery -> received.add(delivery.messageSequence()));
