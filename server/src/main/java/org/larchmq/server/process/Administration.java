@@ -16,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.management.JMException;
 import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -153,7 +154,7 @@ public final class Administration implements AutoCloseable {
             Services services = services();
             HttpServer http = ports == null ? null : new HttpServer(ports, services, HttpServer.REQUEST_TIME);
             if (http != null) keep(http::stop);
-            keep(BrokerBean.register(services, clientPort));
+            registerBean(services, clientPort);
             do {
                 Optional<Tls> tls = services.monitor().readCertificate();
                 if (http != null && tls.isPresent()) http.use(tls.get());
@@ -163,6 +164,14 @@ public final class Administration implements AutoCloseable {
         } catch (Exception | LinkageError e) {
             if (closed.getCount() > 0) reportEnd(e);
             close();
+        }
+    }
+
+    private void registerBean(Services services, int clientPort) {
+        try {
+            keep(BrokerBean.register(services, clientPort));
+        } catch (JMException e) {
+            LOG.warn("LMQ423 The broker has no MBean: {}. Remedy: remove the cause, and restart", e.toString());
         }
     }
 

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -12,11 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.management.JMX;
 import javax.management.ObjectName;
+import javax.management.timer.Timer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +38,8 @@ import org.larchmq.server.jmx.BrokerMXBean;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.process.Administration;
+import org.slf4j.LoggerFactory;
 
 /** What holds for all operations. */
 class GatewayTest {
@@ -235,8 +243,35 @@ class GatewayTest {
         broker.get("/health/live");
         var server = ManagementFactory.getPlatformMBeanServer();
         ObjectName name = beanName();
-        org.awaitility.Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> server.isRegistered(name));
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> server.isRegistered(name));
         return JMX.newMXBeanProxy(server, name, BrokerMXBean.class);
+    }
+
+    @Test
+    void httpIsServedAlthoughTheBeansNameIsTaken(@TempDir Path data) throws Exception {
+        var server = ManagementFactory.getPlatformMBeanServer();
+        int port = broker.port();
+        ObjectName name = beanName();
+        shop.close();
+        broker.close();
+        server.registerMBean(new Timer(), name);
+        var logger = (Logger) LoggerFactory.getLogger(Administration.class);
+        var warnings = new ListAppender<ILoggingEvent>();
+        warnings.list = new CopyOnWriteArrayList<>();
+        warnings.start();
+        logger.addAppender(warnings);
+        try {
+            broker = new AdministeredBroker(data, "network.port=" + port).start();
+            shop = new Shop(port);
+            broker.get("/health/live");
+            Awaitility.await()
+                    .until(() -> warnings.list.stream()
+                            .anyMatch(event -> event.getMessage().startsWith("LMQ423")));
+            assertThat(broker.get("/health/live").statusCode()).isEqualTo(200);
+        } finally {
+            logger.detachAppender(warnings);
+            server.unregisterMBean(name);
+        }
     }
 
     @Test
