@@ -1,6 +1,9 @@
 package org.larchmq.broker.commit;
 
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.DeduplicationEntry.WindowTrimmed;
+import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.BranchId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,17 @@ public final class RepairLosses {
     /** For a branch of which the log does not say how many messages it had. */
     public static void reportPossible(BranchId branch) {
         log("Messages of the prepared XA branch " + branch + " may be lost");
+    }
+
+    /**
+     * A window would drop the resend of a lost message. Its ID is unreadable, and a dead letter or a wildcard's copy does not
+     * even tell the window, so all are emptied.
+     */
+    public static void forgetDeduplicationIds(ShardState state, Journal journal) {
+        long ids = state.deduplicationWindows().size();
+        if (ids == 0) return;
+        journal.append(new WindowTrimmed(WindowTrimmed.ALL, 0));
+        reportForgottenIds(ids);
     }
 
     public static void reportForgottenIds(long ids) {

@@ -89,6 +89,7 @@ final class FingerprintRing {
     /** Encodes the fingerprints {@code [from, to)}. */
     ByteBuffer copy(long from, long to) {
         ByteBuffer out = ByteBuffer.allocate((int) (to - from) * Fingerprint.BYTES);
+        if (capacity() == 0) return out; // it knows only their numbers
         for (long number = from; number < to; number++) {
             int slot = slotOf(number);
             out.putLong(words[2 * slot]).putLong(words[2 * slot + 1]);

@@ -67,26 +67,17 @@ final class Publisher {
         topology.committed(staged, firstOffsets);
         queues.fillUpTo(firstOffsets);
         NewMessage message = new NewMessage();
+        SpareOffsets spare = null;
         for (int i = 0; i < staged.size(); i++) {
             StagedMessage next = staged.get(i);
-            if (next.lostBefore() > 0) skipLost(next.lostBefore(), staged.subList(i, staged.size()), firstOffsets);
+            boolean isInStandIn = directory.find(next.destinationId()) instanceof Destination to && to.isStandIn();
+            if (spare == null && (next.lostBefore() > 0 || isInStandIn))
+                spare = new SpareOffsets(
+                        directory, queues, planOffsets(), staged.subList(i, staged.size()), firstOffsets);
+            if (spare != null) spare.skip(next.lostBefore());
             publish(message.set(next), Queues.NEXT, null);
-        }
-    }
-
-    /**
-     * Leaves the offsets of discarded messages empty, so that acknowledgements still name the right messages. The discarded ones
-     * went where the commit has more offsets than the remaining messages need.
-     */
-    private void skipLost(int lost, List<StagedMessage> remaining, List<FirstOffset> assigned) {
-        OffsetPlan needed = planOffsets();
-        needed.takeAll(remaining);
-        for (FirstOffset end : assigned) {
-            if (!end.isEnd()) continue;
-            int destinationId = end.endedDestinationId();
-            long spare = end.queueOffset() - needed.end(destinationId, end.priority());
-            long resumeAt = queues.nextPlace(destinationId, end.priority()) + Math.min(spare, lost);
-            queues.fillUpTo(List.of(new FirstOffset(destinationId, end.priority(), resumeAt)));
+            // a stand-in matches no wildcard pattern, so the patterns of a lost topic lack this message
+            if (spare != null && isInStandIn && next.deliverAtMillis() == 0) spare.skipInPatterns(next.priority());
         }
     }
 

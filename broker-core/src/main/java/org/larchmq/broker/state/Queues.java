@@ -183,19 +183,20 @@ final class Queues {
                 lane.logged().update(queueOffset, message.physicalOffset);
             } else {
                 addEarly(lane, message, queueOffset);
-                retain(destination, message, queueOffset);
             }
             directory.markChanged(destination);
         }
     }
 
-    private static void addEarly(Lane lane, NewMessage message, long queueOffset) {
+    private void addEarly(Lane lane, NewMessage message, long queueOffset) {
         int flags = RowFlags.of(message.isVolatile, true, message.keyHash);
         lane.addEarly(queueOffset, message.physicalOffset, message.entryBytes, message.tagHash, flags);
+        retain(lane.destination(), message, queueOffset);
     }
 
     /** Gives up the pages before the first message that a subscription waits for. */
     void release(Lane lane) {
+        if (lane.destination().hasUnknownStart()) return; // a seek or a later head may show that they were retained
         lane.logged().releaseBefore(lane.nextKept(0));
         directory.markChanged(lane.destination()); // the next checkpoint must not name pages that are given up
     }

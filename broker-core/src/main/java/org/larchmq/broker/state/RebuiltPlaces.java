@@ -66,7 +66,7 @@ final class RebuiltPlaces {
     private long settleEmpty(Lane lane) {
         long missing = 0;
         Row row = new Row();
-        for (long at = lane.nextPending(0); at < lane.logged().endOffset(); at = lane.nextPending(at + 1)) {
+        for (long at = lane.nextWaiting(0); at < lane.logged().endOffset(); at = lane.nextWaiting(at + 1)) {
             if (!lane.readIfAny(at, row)) missing += settle(lane, at, at + 1);
             else if (large.beginOf(row.physicalOffset()) < logStart) settle(lane, at, at + 1);
         }

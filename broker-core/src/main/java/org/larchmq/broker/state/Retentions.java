@@ -66,6 +66,7 @@ final class Retentions implements StatePart {
 
     private void start(RetentionStarted entry) {
         topology.useId(entry.subscriptionId());
+        topology.standInIfLost(entry.destinationId(), null);
         Destination destination = directory.find(entry.destinationId());
         if (destination == null) return;
         stop(destination.id()); // repair may have discarded the entry that ended an earlier one
@@ -107,10 +108,14 @@ final class Retentions implements StatePart {
         Subscription subscription = directory.subscriptions().find(entry.subscriptionId());
         if (subscription == null) return;
         Retention retention = subscription.destination().retention();
-        if (retention == null) return;
+        if (retention == null && !subscription.destination().hasUnknownStart()) return;
         for (Lane lane : subscription.destination().lanes()) {
             long from = entry.queueOffsets().get(lane.priority());
-            subscription.rewind(lane.priority(), retention.retainedFrom(lane.priority(), from));
+            // only a discarded snapshot knew what was retained, so everything may have been
+            OffsetSet retained = retention == null
+                    ? new Cursor(0).unsettledIn(from, lane.logged().endOffset())
+                    : retention.retainedFrom(lane.priority(), from);
+            subscription.rewind(lane.priority(), retained);
         }
         subscription.acceptEarlierDelayed();
         directory.markChanged(subscription.destination());

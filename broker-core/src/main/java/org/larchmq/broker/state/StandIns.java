@@ -43,7 +43,7 @@ final class StandIns {
         }
     }
 
-    /** Removes all destinations, which are stand-ins, and remembers what waits in them. */
+    /** Removes all destinations, which are stand-ins, and remembers their messages. */
     StandIns(Directory directory, Queues queues, Schedule schedule) {
         this.directory = directory;
         this.schedule = schedule;
@@ -64,7 +64,7 @@ final class StandIns {
         EarlyRows.Visitor keep = (at, physicalOffset, entryBytes, tagHash, flags) ->
                 kept.add(new Kept(id, lane.priority(), at, physicalOffset, entryBytes, tagHash, flags));
         Row row = new Row();
-        for (long at = lane.nextWaiting(0); at < lane.logged().endOffset(); at = lane.nextWaiting(at + 1)) {
+        for (long at = lane.logged().startOffset(); at < lane.logged().endOffset(); at++) {
             if (lane.readIfAny(at, row))
                 keep.row(at, row.physicalOffset(), row.sizeBytes(), row.tagHash(), row.flags());
         }

@@ -261,9 +261,11 @@ public final class FollowerStore {
             if (fromLogAlone) complete();
             else reportMissing(store.state().emptyPlaces());
             store.state().destinations().forEach(FollowerStore::reportStandIn);
-            if (store.log().recoveredHoleEnd() > replayStart) reportUncountedLosses();
+            boolean hasUncountedLosses = log.recoveredHoleEnd() > replayStart;
+            if (hasUncountedLosses) reportUncountedLosses();
             reportBranchesBeforeHole();
             store.journal().startEpoch(epoch);
+            if (hasUncountedLosses) forgetDeduplicationIds();
             store.state().recovered();
             log.write();
             log.force();
@@ -307,6 +309,17 @@ public final class FollowerStore {
         LOG.error("LMQ135 Repair discarded entries that no checkpoint covers, so losses may exceed the logged counts: a"
                 + " message, a transaction, an XA branch, a subscription or a setting can be missing. Remedy: check"
                 + " subscriptions and settings, and compare the messages with their source");
+    }
+
+    /** A window may lack IDs, or have those of lost messages and drop their resends. */
+    private void forgetDeduplicationIds() {
+        try {
+            RepairLosses.forgetDeduplicationIds(store.state(), store.journal());
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e;
+            LOG.error(
+                    "LMQ135 The full disk leaves no room to forget deduplication IDs. Remedy: send lost messages with new IDs");
+        }
     }
 
     /**

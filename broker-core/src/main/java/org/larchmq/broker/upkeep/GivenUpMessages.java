@@ -11,7 +11,6 @@ import java.util.Set;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.RepairLosses;
 import org.larchmq.broker.half.Halves;
-import org.larchmq.broker.journal.DeduplicationEntry.WindowTrimmed;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
@@ -130,7 +129,7 @@ public final class GivenUpMessages {
                     .toList();
             if (!lost.isEmpty()) {
                 shard.cycle().schedule();
-                forgetDeduplicationIds();
+                RepairLosses.forgetDeduplicationIds(shard.state(), shard.journal());
                 shard.journal().append(new DelayCancelled(lost));
                 RepairLosses.report(lost.size(), "the schedule");
             }
@@ -218,7 +217,7 @@ public final class GivenUpMessages {
         }
         if (!lost.isEmpty()) {
             shard.cycle().schedule();
-            forgetDeduplicationIds();
+            RepairLosses.forgetDeduplicationIds(shard.state(), shard.journal());
         }
         for (Subscription each : lane.destination().holders()) {
             if (each.isDurable()) Settled.appendTo(shard.journal(), each.id(), lane.priority(), lost);
@@ -227,17 +226,6 @@ public final class GivenUpMessages {
         consumedInLane += consumed;
         nextQueueOffset = offset;
         return offset >= end;
-    }
-
-    /**
-     * A window would drop the resend of a lost message. Its ID is unreadable, and a dead letter or a wildcard's copy does not
-     * even tell the window, so all are emptied.
-     */
-    private void forgetDeduplicationIds() {
-        long ids = shard.state().deduplicationWindows().size();
-        if (ids == 0) return;
-        shard.journal().append(new WindowTrimmed(WindowTrimmed.ALL, 0));
-        RepairLosses.reportForgottenIds(ids);
     }
 
     private void ended(Lane lane) {

@@ -8,6 +8,13 @@ import org.larchmq.broker.journal.Fingerprint;
 
 class FingerprintRingTest {
     @Test
+    void idsOfWhichOnlyTheNumbersAreKnownAreCopiedAsZeros() {
+        var copy = new FingerprintRing(new IdHash(1), 5, 7).copy(5, 7);
+        assertThat(copy.remaining()).isEqualTo(2 * Fingerprint.BYTES);
+        assertThat(copy.array()).containsOnly(0);
+    }
+
+    @Test
     void containsExactlyItsRangeWhileItGrowsWrapsAndShrinks() {
         Random random = new Random(1);
         long start = (1L << 32) - 1000;

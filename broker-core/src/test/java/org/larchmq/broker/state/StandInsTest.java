@@ -3,6 +3,7 @@ package org.larchmq.broker.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -16,11 +17,16 @@ import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.RetentionEntry.RetentionStarted;
+import org.larchmq.broker.journal.RetentionEntry.SubscriptionRewound;
 import org.larchmq.broker.journal.ScheduleEntry.DelayDue;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
+import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.journal.TopologyEntry.PatternCreated;
+import org.larchmq.broker.journal.TopologyEntry.SubscriptionCreated;
+import org.larchmq.broker.journal.TopologyEntry.Terms;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
@@ -193,6 +199,40 @@ class StandInsTest {
         assertThat(entriesOf(logs.repaired.durableSubscription(audit.id()), 4))
                 .hasSize(2)
                 .isEqualTo(entriesOf(audit, 4));
+    }
+
+    @Test
+    void aLostTopicShiftsNoOtherMessageOfAWildcardSubscription() {
+        Logs logs = new Logs();
+        logs.readNextHead();
+        logs.append(new PatternCreated(1, "prices.>"), false);
+        logs.append(new SubscriptionCreated(2, 1, new Terms("client", "audit", false, false, "")), false);
+        logs.append(new DestinationCreated(3, DestinationKind.TOPIC, "prices.eur"), true);
+        logs.append(new DestinationCreated(4, DestinationKind.TOPIC, "prices.usd"), false);
+        for (int topic : List.of(3, 4, 3, 4, 4)) logs.stage(logs.whole.state.destination(topic));
+        logs.commit();
+        logs.append(new Settled(2, 4, OffsetRanges.of(0)), false);
+        List<Long> expected = entriesOf(logs.whole.state.durableSubscription(2), 4);
+        assertThat(entriesOf(logs.repaired.durableSubscription(3), 4))
+                .hasSize(2)
+                .contains(expected.remove(1));
+        assertThat(entriesOf(logs.repaired.durableSubscription(2), 4)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rewoundMessagesAreInTheStandIn(boolean isSnapshotLost) {
+        Logs logs = new Logs();
+        if (!isSnapshotLost) logs.readNextHead();
+        Destination orders = logs.whole.queue("orders");
+        logs.append(new RetentionStarted(orders.id(), logs.whole.state.nextId(), 0), isSnapshotLost);
+        for (int i = 0; i < 2 * Queues.RELEASE_STEP; i++) logs.store(orders, 4, false);
+        logs.append(new Settled(orders.id(), 4, TestState.places(0, 2 * Queues.RELEASE_STEP)), false);
+        logs.append(new SubscriptionRewound(orders.id(), Collections.nCopies(Destination.PRIORITIES, 5L)), false);
+        assertThat(logs.repaired.settleMissing()).isZero();
+        assertThat(entriesOf(logs.repaired.durableSubscription(orders.id()), 4))
+                .hasSize(2 * Queues.RELEASE_STEP - 5)
+                .isEqualTo(entriesOf(orders.onlySubscription(), 4));
     }
 
     @Test

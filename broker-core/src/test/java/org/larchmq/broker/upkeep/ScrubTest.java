@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.commit.RepairLosses;
 import org.larchmq.broker.commit.SimulatedLoop;
 import org.larchmq.broker.shard.CapturedLog;
 import org.larchmq.broker.shard.Draft;
@@ -199,6 +200,31 @@ class ScrubTest {
         client.consume(1, DestinationKind.QUEUE, "orders", "", 5, reply -> {});
         broker.run();
         assertThat(client.deliveries).hasSize(4);
+    }
+
+    @Test
+    void aRepairThatNoCheckpointCoversForgetsDeduplicationIds() {
+        storeAndSettleHalf();
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        Draft draft = new Draft().property(DeduplicationId.PROPERTY, "payment-17");
+        client.send(client.queue("orders"), draft.encode(1, clock.currentTimeMillis()), code -> {});
+        broker.run();
+        assertThat(broker.shard.state().deduplicationWindows().size()).isOne();
+        client.disconnect();
+        broker.stop();
+        disk.flipBit(FIRST_SEGMENT, (places[7] + 70) * 8);
+        new Catalog(disk, "catalog").discard();
+        repair();
+        try (CapturedLog log = new CapturedLog(RepairLosses.class)) {
+            assertThat(SimulatedBroker.on(disk, clock)
+                            .shard
+                            .state()
+                            .deduplicationWindows()
+                            .size())
+                    .isZero();
+            assertThat(log.lines()).anyMatch(line -> line.startsWith("LMQ131"));
+        }
     }
 
     @ParameterizedTest
