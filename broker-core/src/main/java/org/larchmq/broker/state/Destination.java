@@ -56,6 +56,7 @@ public final class Destination {
     private boolean changedSinceCheckpoint = true;
     private boolean isGone;
     private boolean hasUnknownStart;
+    private String lostTopic;
     private int uses;
     private int nonPersistentMessages;
     private boolean isReportedAsVolatile;
@@ -390,6 +391,15 @@ public final class Destination {
 
     void hasUnknownStart(boolean isUnknown) {
         hasUnknownStart = isUnknown;
+    }
+
+    /** For a stand-in, the topic that a replayed transaction has named for its wildcard patterns; otherwise null. Not durable. */
+    String lostTopic() {
+        return lostTopic;
+    }
+
+    void lostTopic(String topic) {
+        lostTopic = topic;
     }
 
     public static boolean isTraceTopic(boolean isTopic, String name) {

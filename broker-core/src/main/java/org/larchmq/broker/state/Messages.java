@@ -68,11 +68,18 @@ final class Messages {
         }
         message.fingerprint = stored.fingerprint(hasher);
         if (stored.transactionId() != 0) {
+            if (stored.fanOut() != null) noteLostTopic(stored);
             open.add(stored.transactionId(), message.staged(), stored.queueOffset());
             return;
         }
         if (content.isTracked()) duplicates.stored(physicalOffset, content.producerId(), content.sequence());
         publisher.publish(message, stored.queueOffset(), stored.fanOut());
+    }
+
+    private void noteLostTopic(MessageStored stored) {
+        Destination destination = directory.find(stored.destinationId());
+        if (destination != null && destination.isStandIn())
+            destination.lostTopic(stored.fanOut().topic());
     }
 
     private void move(long physicalOffset, int entryBytes, MessageMoved moved) {

@@ -70,14 +70,14 @@ final class Publisher {
         SpareOffsets spare = null;
         for (int i = 0; i < staged.size(); i++) {
             StagedMessage next = staged.get(i);
-            boolean isInStandIn = directory.find(next.destinationId()) instanceof Destination to && to.isStandIn();
-            if (spare == null && (next.lostBefore() > 0 || isInStandIn))
-                spare = new SpareOffsets(
-                        directory, queues, planOffsets(), staged.subList(i, staged.size()), firstOffsets);
+            String lostTopic = directory.find(next.destinationId()) instanceof Destination to ? to.lostTopic() : null;
+            if (spare == null && (next.lostBefore() > 0 || lostTopic != null))
+                spare = new SpareOffsets(queues, planOffsets(), staged.subList(i, staged.size()), firstOffsets);
             if (spare != null) spare.skip(next.lostBefore());
             publish(message.set(next), Queues.NEXT, null);
-            // a stand-in matches no wildcard pattern, so the patterns of a lost topic lack this message
-            if (spare != null && isInStandIn && next.deliverAtMillis() == 0) spare.skipInPatterns(next.priority());
+            // a stand-in matches no wildcard pattern, so the patterns of its topic lack this message
+            if (spare != null && lostTopic != null && next.deliverAtMillis() == 0)
+                spare.skipOne(directory.patterns().match(lostTopic), next.priority());
         }
     }
 

@@ -14,18 +14,11 @@ import org.larchmq.broker.journal.FirstOffset;
  */
 @NullMarked
 final class SpareOffsets {
-    private final Directory directory;
     private final Queues queues;
     private final Map<FirstOffset, Long> spareByEnd = new HashMap<>();
 
     /** @param remaining the messages that are still to be published */
-    SpareOffsets(
-            Directory directory,
-            Queues queues,
-            OffsetPlan needed,
-            List<StagedMessage> remaining,
-            List<FirstOffset> assigned) {
-        this.directory = directory;
+    SpareOffsets(Queues queues, OffsetPlan needed, List<StagedMessage> remaining, List<FirstOffset> assigned) {
         this.queues = queues;
         needed.takeAll(remaining);
         for (FirstOffset end : assigned) {
@@ -40,12 +33,11 @@ final class SpareOffsets {
         if (messages > 0) skip(messages, _ -> true);
     }
 
-    void skipInPatterns(int priority) {
+    void skipOne(List<Destination> destinations, int priority) {
         skip(
                 1,
                 end -> end.priority() == priority
-                        && directory.find(end.endedDestinationId()) instanceof Destination to
-                        && to.isPattern());
+                        && destinations.stream().anyMatch(each -> each.id() == end.endedDestinationId()));
     }
 
     private void skip(int messages, Predicate<FirstOffset> isAffected) {

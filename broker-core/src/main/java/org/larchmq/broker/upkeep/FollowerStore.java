@@ -338,8 +338,8 @@ public final class FollowerStore {
         if (!destination.isStandIn()) return;
         LOG.error(
                 "LMQ127 Repair discarded the name of a destination, and its messages are in {}. Remedy: move"
-                        + " them with larchmq message move, and delete that queue once it has no delayed messages,"
-                        + " which can be moved only when they are due",
+                        + " them with larchmq message move (to a topic: larchmq export, and import --to), and delete"
+                        + " that queue once it has no delayed messages, which can be moved only when they are due",
                 destination);
     }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.Entry;
+import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
@@ -76,7 +77,12 @@ class StandInsTest {
 
         void stage(Destination to) {
             long position = whole.state.openTransactions().nextPosition(TRANSACTION);
-            append(new MessageStored().set(to.id(), TRANSACTION, position, false, null, whole.message(4)), false);
+            FanOut named = whole.state.patterns().matching(to).isEmpty() ? null : new FanOut(to.name(), List.of());
+            append(
+                    new MessageStored()
+                            .set(to.id(), TRANSACTION, position, false, null, whole.message(4))
+                            .withFanOut(named),
+                    false);
         }
 
         void commit() {
@@ -209,7 +215,9 @@ class StandInsTest {
         logs.append(new SubscriptionCreated(2, 1, new Terms("client", "audit", false, false, "")), false);
         logs.append(new DestinationCreated(3, DestinationKind.TOPIC, "prices.eur"), true);
         logs.append(new DestinationCreated(4, DestinationKind.TOPIC, "prices.usd"), false);
-        for (int topic : List.of(3, 4, 3, 4, 4)) logs.stage(logs.whole.state.destination(topic));
+        logs.append(new DestinationCreated(5, DestinationKind.TOPIC, "news.sport"), true);
+        logs.append(new PatternCreated(6, "news.>"), false);
+        for (int topic : List.of(3, 5, 4, 3, 4, 5, 4)) logs.stage(logs.whole.state.destination(topic));
         logs.commit();
         logs.append(new Settled(2, 4, OffsetRanges.of(0)), false);
         List<Long> expected = entriesOf(logs.whole.state.durableSubscription(2), 4);
@@ -217,6 +225,7 @@ class StandInsTest {
                 .hasSize(2)
                 .contains(expected.remove(1));
         assertThat(entriesOf(logs.repaired.durableSubscription(2), 4)).isEqualTo(expected);
+        assertThat(TestState.waiting(logs.repaired.durableSubscription(2), 4)).containsExactly(1L, 3L, 4L);
     }
 
     @ParameterizedTest
