@@ -6,6 +6,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -32,6 +33,12 @@ public final class LarchInboxAutoConfiguration {
     @Bean
     static ListenerAnnotations larchListenerAnnotations(ApplicationContext context) {
         return new ListenerAnnotations(context);
+    }
+
+    /** Nothing refers to a listener's bean, so lazy initialization would never subscribe it, and its topic would drop messages. */
+    @Bean
+    static LazyInitializationExcludeFilter larchEagerListeners() {
+        return (name, definition, type) -> ListenerAnnotations.hasListener(type);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -21,6 +21,7 @@ import org.springframework.jms.listener.AbstractMessageListenerContainer;
 import org.springframework.jms.listener.AbstractPollingMessageListenerContainer;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** Refuses {@link TopicListener} and {@link Batched} where they would have no effect, and has the checks that listeners share. */
 @NullMarked
@@ -65,6 +66,14 @@ final class ListenerAnnotations implements BeanPostProcessor {
                 annotation,
                 method,
                 "needs the starter's ConnectionFactory and JmsListenerEndpointRegistry. Remove the application's own.");
+    }
+
+    static boolean hasListener(Class<?> type) {
+        if (!AnnotationUtils.isCandidateClass(type, JmsListener.class)) return false;
+        MethodFilter isListener =
+                method -> !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, JmsListener.class)
+                        .isEmpty();
+        return !MethodIntrospector.selectMethods(type, isListener).isEmpty();
     }
 
     static boolean hasStarterRegistry(ApplicationContext context) {

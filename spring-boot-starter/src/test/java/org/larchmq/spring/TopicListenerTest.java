@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.embedded.EmbeddedLarchMQ;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.jms.extension.LarchMessages;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
@@ -95,6 +96,17 @@ class TopicListenerTest {
         });
         seen.clear();
         warehouse("paid", seen).withPropertyValues(pool).run(context -> awaitEvents(seen, "paid 3", "paid 4"));
+    }
+
+    @Test
+    void lazyInitializationStillSubscribes() {
+        warehouse("paid", seen)
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> {
+                    publish("paid 1");
+                    awaitEvents(seen, "paid 1");
+                });
     }
 
     @Test
