@@ -1,5 +1,6 @@
 package org.larchmq.broker.backlog;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class Trim {
     private final long nowMillis;
     private final Settling settling;
     private final Map<Subscription, Integer> dropped = new LinkedHashMap<>();
+    /** The commit of a lagging pull consumer makes dropped messages pending again, and they count only once. */
+    private final List<WaitingMessage> ofGroups = new ArrayList<>();
+
     private int work;
     private int readBytes;
 
@@ -55,6 +59,9 @@ final class Trim {
                 trim(subscription);
         }
         settling.write();
+        for (WaitingMessage each : ofGroups) {
+            if (each.subscription().isFirstDrop(each.priority(), each.queueOffset())) count(each);
+        }
         return dropped;
     }
 
@@ -135,6 +142,11 @@ final class Trim {
                 victim,
                 victim.subscription().isBounded() ? "the subscription is full" : "limit.whenFull=drop-oldest");
         settling.settle(victim);
+        if (victim.subscription().isGroup() && !victim.inMemory()) ofGroups.add(victim);
+        else count(victim);
+    }
+
+    private void count(WaitingMessage victim) {
         dropped.merge(victim.subscription(), 1, Integer::sum);
     }
 

@@ -29,6 +29,8 @@ public final class Subscription {
     private boolean isGroup;
     private Set<SubscriptionPolicy> policies;
     private long dropped;
+    /** By priority; null until {@link #isFirstDrop} is called. */
+    private OffsetSet[] droppedOffsets;
 
     private Subscription(int id, Destination destination, SubscriptionTerms terms, boolean durable, long beganAt) {
         this.id = id;
@@ -95,6 +97,18 @@ public final class Subscription {
     public void countDropped(int messages) {
         dropped += messages;
         destination.countDropped(messages);
+    }
+
+    /** Notes that a logged message is dropped. Returns false if it was dropped before, since this broker began to serve. */
+    public boolean isFirstDrop(int priority, long queueOffset) {
+        if (droppedOffsets == null) droppedOffsets = new OffsetSet[Destination.PRIORITIES];
+        if (droppedOffsets[priority] == null) droppedOffsets[priority] = new OffsetSet();
+        OffsetSet offsets = droppedOffsets[priority];
+        if (offsets.contains(queueOffset)) return false;
+        long start = destination.lane(priority).logged().startOffset();
+        if (!offsets.isEmpty() && offsets.firstFrom(0) < start) offsets.removeBelow(start);
+        offsets.add(queueOffset);
+        return true;
     }
 
     void markAsGroup() {

@@ -95,6 +95,22 @@ class PositionsTest extends PositionedOrders {
     }
 
     @Test
+    void aDroppedMessageCountsOnceAlthoughALaggingConsumerCommitsBeforeIt() {
+        set("limit.messages", 3);
+        set("limit.whenFull", "drop-oldest");
+        open(GROUP);
+        send(10, in(0));
+        pass(2_000);
+        assertThat(subscription().dropped()).isEqualTo(7);
+
+        commit(0, 2, SET);
+        send(in(0));
+        pass(2_000);
+        assertThat(subscription().unsettled()).isEqualTo(3);
+        assertThat(subscription().dropped()).isEqualTo(8);
+    }
+
+    @Test
     void readWaitsForAMatchingMessageThatIsCommitted() {
         open("");
         List<Answer> answers = await(reading("", 0, 0, RED, 10_000));
