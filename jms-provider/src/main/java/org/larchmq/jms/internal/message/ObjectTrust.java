@@ -190,7 +190,8 @@ public final class ObjectTrust {
             Class<?> type = info.serialClass();
             if (type == null) return Status.UNDECIDED;
             if (!isTrusted(type)) {
-                refused = refusal("class " + type.getName(), "its package");
+                refused =
+                        refusal("class " + type.getName(), type.getPackageName().isEmpty() ? "*" : "its package");
                 return Status.REJECTED;
             }
             if (!allowsHashed && HASHED_COLLECTIONS.contains(type.getName())) {

@@ -15,7 +15,11 @@ import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -28,8 +32,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.Vector;
 import java.util.concurrent.FutureTask;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The five kinds of bodies: specification 3.11, read-only states 3.10. */
 class BodiesTest {
@@ -435,6 +441,30 @@ class BodiesTest {
                     .hasMessageContaining("add * to the option trustedPackages");
             assertThat(new ObjectTrust(List.of("*")).deserialize(bytes).equals(object))
                     .isTrue();
+        }
+    }
+
+    @Test
+    void aClassWithoutAPackageIsRefusedWithARemedyThatWorks(@TempDir Path classes) throws Exception {
+        Path source = Files.writeString(
+                classes.resolve("Order.java"), "public record Order() implements java.io.Serializable {}");
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
+                .isZero();
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        try (var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+            Thread.currentThread().setContextClassLoader(loader);
+            Object order = loader.loadClass("Order").getConstructor().newInstance();
+            ByteArrayOutputStream written = new ByteArrayOutputStream();
+            try (ObjectOutputStream out = new ObjectOutputStream(written)) {
+                out.writeObject(order);
+            }
+
+            assertThatThrownBy(() -> new ObjectTrust(List.of()).deserialize(written.toByteArray()))
+                    .hasMessageContaining("add * to the option trustedPackages");
+            assertThat(new ObjectTrust(List.of("*")).deserialize(written.toByteArray()))
+                    .isEqualTo(order);
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
         }
     }
 
